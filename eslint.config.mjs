@@ -1,5 +1,6 @@
 // @ts-check
 import tseslint from 'typescript-eslint';
+import { quotedInCommands } from './scripts/quoted-in-commands.mjs';
 
 const portsOnly =
   'Only host/, systemd/, run-process.ts and rehearsal/virtual/ touch the real world: take it from the ports.';
@@ -63,6 +64,11 @@ export default tseslint.config(
   { files: ['src/**/*.ts', 'test/**/*.ts'], rules: { 'no-nested-ternary': 'error' } },
   // A switch counts as one path. A flat table may switch the rule off, and then says why.
   { files: ['src/**/*.ts'], rules: { complexity: ['error', { max: 15, variant: 'modified' }] } },
+  {
+    files: ['src/**/*.ts'],
+    plugins: { muster: { rules: { 'quoted-in-commands': quotedInCommands } } },
+    rules: { 'muster/quoted-in-commands': 'error' },
+  },
   // What needs types costs half a minute for src alone: the tests are left to the compiler there.
   { files: ['test/**', '**/*.mjs'], ...tseslint.configs.disableTypeChecked },
   {

@@ -1,10 +1,11 @@
 // Makes the .deb and the .rpm of dist/muster as deploy/packages/packages.yaml describes them: node scripts/build-packages.ts [FOLDER]
 // (default: dist). The same dist/muster makes the same bytes.
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { buildDeb } from './packages/deb.ts';
 import { readDescription, root, type Format } from './packages/description.ts';
+import { tooNewVersions } from './packages/libraries.ts';
 import { makeFiles } from './packages/made.ts';
 import { currentRelease, type Release } from './packages/release.ts';
 import { buildRpm } from './packages/rpm.ts';
@@ -19,6 +20,9 @@ export async function buildPackages(
   formats: readonly Format[],
   compression: Work['compression'] = 'small',
 ): Promise<string[]> {
+  const tooNew = tooNewVersions(readFileSync(release.executable));
+  if (tooNew.length > 0) throw new Error(`${release.executable} needs ${tooNew.join(', ')}, which RHEL 8 lacks`);
+
   // What is made is made for everybody to read.
   const mask = process.umask(0o022);
   const work = mkdtempSync(join(tmpdir(), 'muster-packages-'));

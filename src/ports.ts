@@ -230,3 +230,6 @@ export type Program =
   | { readonly form: 'bundle'; readonly bundle: string; readonly runtime: string }
   /** muster runs from its source, which cannot be installed. */
   | { readonly form: 'source' };
+
+/** The folders in which muster looks for a program, in this order. */
+export const searchPath = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];

@@ -49,6 +49,15 @@ rpm:
     - (dbus or dbus-1)
     - iproute
     - util-linux
+    - coreutils
+    - findutils
+    - grep
+    - sed
+  # What the scripts below call. rpm then installs these before muster, and removes them after it.
+  scriptsRequire:
+    post: [systemd, coreutils, util-linux]
+    preun: [systemd, coreutils, util-linux, findutils, grep, sed]
+    postun: [systemd, coreutils]
   recommends:
     - iputils
   suggests:

@@ -34,6 +34,12 @@ export interface Toolchain {
   readonly strip: string;
 }
 
+/** Returns the architecture of this machine, and arm64 too if the tools for that are installed. */
+export function buildableArchitectures(): Architecture[] {
+  const hasArmTools = existsSync(armEmulator) && existsSync(`${armLibraries}/lib/libstdc++.so.6`);
+  return [...new Set<Architecture>([ownArchitecture(), hasArmTools ? 'arm64' : ownArchitecture()])];
+}
+
 export function toolchainOf(architecture: string): Toolchain {
   if (architecture === process.arch) return { node: process.execPath, emulator: [], strip: 'strip' };
   if (architecture !== 'arm64') throw new Error(`muster cannot be built for ${architecture} on ${process.arch}`);

@@ -24,7 +24,12 @@ const description = z.strictObject({
   maintainer: z.string(),
   licence: z.string(),
   deb: z.strictObject({ section: z.string(), depends: list, recommends: list, suggests: list, enhances: list }),
-  rpm: z.strictObject({ requires: list, recommends: list, suggests: list }),
+  rpm: z.strictObject({
+    requires: list,
+    scriptsRequire: z.strictObject({ post: list, preun: list, postun: list }),
+    recommends: list,
+    suggests: list,
+  }),
   files: z.array(entry),
   scripts: z.strictObject({
     first: z.string(),

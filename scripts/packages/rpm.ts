@@ -68,6 +68,9 @@ function specFile(
     ['License', licence],
     ['Packager', maintainer],
     ...rpm.requires.map(need => ['Requires', need]),
+    ...Object.entries(rpm.scriptsRequire).flatMap(([script, needs]) =>
+      needs.map(need => [`Requires(${script})`, need]),
+    ),
     ...rpm.recommends.map(need => ['Recommends', need]),
     ...rpm.suggests.map(need => ['Suggests', need]),
   ];

@@ -29,8 +29,9 @@ import { checkStopAfterPacemaker, checkStopOrder, checkWrittenOrder } from './fi
 import * as units from './file/units.ts';
 import { checkUnlistedDaemons } from './file/unlisted-daemons.ts';
 import type { NodeFacts } from './node-facts.ts';
-import { checkAutostart } from './node/autostart.ts';
+import { checkAutostart, checkCorosyncLink } from './node/autostart.ts';
 import { checkClusterMounts } from './node/cluster-mounts.ts';
+import { checkCommandOwners } from './node/command-owners.ts';
 import * as conf from './node/corosync-conf.ts';
 import { checkFencing, checkSbd, checkSbdQuorum } from './node/fencing.ts';
 import { checkGuard, checkGuardWatches } from './node/guard.ts';
@@ -125,6 +126,8 @@ export const checks: readonly Row[] = [
   { cost: 'light', advises: checkPatterns, explains: true, subject: 'patterns' },
   { cost: 'light', advises: checkSkips, subject: 'what the daemons require' },
   { cost: 'dear', advises: checkClusterMounts, subject: 'mounts that need the cluster' },
+  { cost: 'dear', advises: checkCorosyncLink, subject: 'a corosync that crmsh would not disable' },
+  { cost: 'dear', advises: checkCommandOwners, subject: 'who can change the programs of commands' },
   { cost: 'dear', advises: checkGuesses, subject: 'entries of an earlier muster init' },
   { cost: 'dear', advises: checkStopOrder, subject: 'the stop order' },
   { cost: 'dear', advises: checkWrittenOrder, subject: 'the stop order that is installed' },

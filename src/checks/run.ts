@@ -1,6 +1,6 @@
 /** Selects the checks that a verb can afford, and runs them. */
 import type { Running } from '../cluster/evidence.ts';
-import { inOwnTool } from '../cluster/remedies.ts';
+import { forThisNode } from '../cluster/remedies.ts';
 import { messageOf } from '../lib/text.ts';
 import type { Finding, Obstacle } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
@@ -64,7 +64,7 @@ export async function settle(
   { files }: NodeFacts,
 ): Promise<Checked> {
   const translate = async (one: Result) =>
-    isFinding(one) ? { ...one, remedy: await inOwnTool(one.remedy, files) } : one;
+    isFinding(one) ? { ...one, remedy: await forThisNode(one.remedy, files) } : one;
   try {
     return { subject, results: await Promise.all((await asking).map(translate)) };
   } catch (error) {
@@ -114,7 +114,7 @@ async function withOwnTool(obstacle: Obstacle, { files }: Ports): Promise<Obstac
   const { remedy, command } = obstacle;
   return {
     ...obstacle,
-    remedy: await inOwnTool(remedy, files),
-    ...(command !== undefined && { command: await inOwnTool(command, files) }),
+    remedy: await forThisNode(remedy, files),
+    ...(command !== undefined && { command: await forThisNode(command, files) }),
   };
 }

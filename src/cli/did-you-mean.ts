@@ -3,10 +3,10 @@
  * meant.
  */
 import { nearest } from '../lib/nearest.ts';
+import { shellQuote } from '../lib/shell.ts';
 import { printable } from '../lib/terminal-text.ts';
 import { count } from '../lib/text.ts';
 import { UserError, type Message } from '../messages/catalogue.ts';
-import { shellQuote } from '../systemd/unit-name.ts';
 import { flagParts, helpOption, verbs, visibleOptions, type VerbDefinition } from './verbs.ts';
 
 /** The names that other tools have for muster's verbs and options. */

@@ -1,5 +1,6 @@
 /** Parses the command line, runs its verb and returns the exit status. */
 import { Argument, Command, CommanderError, Option } from 'commander';
+import { shellLine } from '../lib/shell.ts';
 import { messageOf } from '../lib/text.ts';
 import { labelled, messages, UserError } from '../messages/catalogue.ts';
 import { checkStatus, exitStatus, exitStatusMeanings } from '../messages/exit-status.ts';
@@ -98,7 +99,7 @@ async function runVerb(argv: readonly string[], given: CliContext, version: stri
   }
 
   const quiet = program.commands.some(verb => verb.opts<CommonOptions>().quiet);
-  if (!quiet && console.errIsTerminal && codes.size > 0) console.err(`more: muster explain ${[...codes].join(' ')}\n`);
+  if (!quiet && console.errIsTerminal && codes.size > 0) console.err(`more: muster explain ${shellLine([...codes])}\n`);
   return exitCode;
 }
 

@@ -1,6 +1,7 @@
 /** Reads from the journal what an agent printed when it failed without giving Pacemaker a reason. */
-import { withoutNumber, type CrmView, type Failure, type Tools } from './crm-mon.ts';
-import { linesOf } from './logs.ts';
+import { withoutNumber, type CrmView, type Failure } from './crm-mon.ts';
+import { fromOwnUsers } from './log-users.ts';
+import { linesOf, logLeads, type LogPorts } from './logs.ts';
 import { pacemaker } from './units.ts';
 
 export const agentLogCommand = [
@@ -26,17 +27,18 @@ interface Place {
 export async function askAgentOutput(
   failures: readonly Failure[],
   { view, node }: Place,
-  { commands }: Tools,
+  { commands, files }: LogPorts,
   signal: AbortSignal,
 ): Promise<readonly Failure[]> {
   const isWanted = (failure: Failure) => failure.isBare && failure.node === node;
   if (!failures.some(isWanted)) return failures;
 
-  const { stdout } = await commands.run(agentLogCommand, { timeout: 2000, signal, maxOutput: 4 * 1024 * 1024 });
+  const argv = [...agentLogCommand, ...(await fromOwnUsers(pacemaker, files))];
+  const { stdout } = await commands.run(argv, { timeout: 2000, signal, maxOutput: 4 * 1024 * 1024 });
   const outputs = linesOf(stdout).flatMap(outputIn);
   return failures.map(failure => {
     const words = isWanted(failure) ? lastLineOf(outputs.filter(output => isOf(failure, output, view))) : undefined;
-    return words === undefined ? failure : { ...failure, reason: `${failure.reason}; its agent printed: ${words}` };
+    return words === undefined ? failure : { ...failure, reason: `${failure.reason}; ${logLeads.agent}${words}` };
   });
 }
 

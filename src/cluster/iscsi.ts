@@ -59,6 +59,8 @@ export interface IscsiTarget {
    * to manual login.
    */
   readonly hosts: readonly string[];
+  /** True if a portal is set to `onboot`, which `iscsiadm --loginall=automatic` leaves out. */
+  readonly hasOnboot: boolean;
 }
 
 export const recordFolders = ['/etc/iscsi/nodes', '/var/lib/iscsi/nodes'];
@@ -75,7 +77,7 @@ export async function iscsiRecords(files: Pick<Files, 'list' | 'read' | 'type'>)
   const targets: IscsiTarget[] = [];
   for (const folder of recordFolders) {
     for (const name of ((await files.list(folder)) ?? []).toSorted()) {
-      targets.push({ name, hosts: await automaticPortals(`${folder}/${name}`, files) });
+      targets.push({ name, ...(await automaticPortals(`${folder}/${name}`, files)) });
     }
   }
   return targets;
@@ -85,20 +87,26 @@ export async function iscsiRecords(files: Pick<Files, 'list' | 'read' | 'type'>)
  * Returns the hosts of a target's portals that have automatic login. open-iscsi stores a portal as a folder
  * `ADDRESS,PORT,GROUP` with one file per interface, or as one file `ADDRESS,PORT`.
  */
-async function automaticPortals(target: string, files: Pick<Files, 'list' | 'read' | 'type'>): Promise<string[]> {
+async function automaticPortals(
+  target: string,
+  files: Pick<Files, 'list' | 'read' | 'type'>,
+): Promise<Omit<IscsiTarget, 'name'>> {
   const hosts: string[] = [];
+  let hasOnboot = false;
   for (const name of (await files.type(target)) === 'directory' ? ((await files.list(target)) ?? []) : []) {
     const portal = `${target}/${name}`;
     const isRecord = (await files.type(portal)) === 'file';
     const paths = isRecord ? [portal] : ((await files.list(portal)) ?? []).map(iface => `${portal}/${iface}`);
     const records = await Promise.all(paths.map(path => files.read(path)));
     if (records.some(text => isAutomatic.test(text ?? ''))) hosts.push(name.split(',')[0] ?? '');
+    hasOnboot ||= records.some(text => isOnboot.test(text ?? ''));
   }
-  return hosts.sort();
+  return { hosts: hosts.sort(), hasOnboot };
 }
 
 /**
  * Matches an open-iscsi record that logs in at boot: `node.startup` or `node.conn[0].startup` is `automatic` or
- * `onboot`. With `onboot`, the initramfs does the login.
+ * `onboot`. With `onboot`, the initramfs or SUSE's iscsi.service does the login.
  */
 const isAutomatic = /^node\.(conn\[0\]\.)?startup *= *(automatic|onboot)/m;
+const isOnboot = /^node\.(conn\[0\]\.)?startup *= *onboot/m;

@@ -1,9 +1,10 @@
 /** Reads what the daemons have logged, in the journal and in their own files. */
 import { scope, timedOut, within } from '../lib/async.ts';
 import { redactFileText } from '../lib/redact.ts';
-import type { Clock, CommandOptions, Files, Ports } from '../ports.ts';
+import type { CommandOptions, Files, Ports } from '../ports.ts';
 import type { UnitDetails } from '../systemd/systemd.ts';
 import { confSections, readCorosyncConf } from './corosync-conf.ts';
+import { fromOwnUsers, fromRoot } from './log-users.ts';
 import { corosync, pacemaker, pacemakerRemote, qdevice, sbds } from './units.ts';
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
@@ -76,6 +77,8 @@ export interface Invocation {
   readonly bootId?: string | undefined;
   /** The id of the main process, which may have exited, or 0 if it is unknown. */
   readonly pid?: number;
+  /** The User= of the unit. */
+  readonly user?: string | undefined;
   /**
    * The time from which muster reads the unit's log, to exclude earlier runs. It filters the journal only if the
    * invocation id is unknown. If it is unset, muster skips the daemon's own log file.
@@ -93,7 +96,14 @@ export interface Invocation {
  * PID.
  */
 export function invocationOf({ name, invocationId, activeState, service }: UnitDetails, bootId?: string): Invocation {
-  return { unit: name, id: invocationId, bootId, pid: service?.lastPid ?? 0, hasFailed: activeState === 'failed' };
+  return {
+    unit: name,
+    id: invocationId,
+    bootId,
+    pid: service?.lastPid ?? 0,
+    user: service?.user,
+    hasFailed: activeState === 'failed',
+  };
 }
 
 /** muster reads a log up to this many times, because the journal of a busy node can be a second late. */
@@ -134,7 +144,7 @@ export async function lastLog(
  */
 export async function readLog(
   ports: LogPorts,
-  { unit, id, bootId, pid, since }: Invocation,
+  { unit, id, bootId, pid, user, since }: Invocation,
   signal: AbortSignal,
   { timeout, lines } = { timeout: 5000, lines: 10 },
 ): Promise<{ readonly lines: string[]; readonly isWhole: boolean }> {
@@ -147,9 +157,12 @@ export async function readLog(
   const during = since ? `--since=@${secondsOf(since)}` : thisBoot;
   // Match by process id too. On a busy node, journald cannot tell the unit of a process that exits right after its last
   // line.
-  const ofProcess = boot === undefined || !pid ? [] : ['+', `_PID=${pid}`, `_BOOT_ID=${boot}`];
-  const match =
-    id === '' ? ['--unit', unit, during] : [`_SYSTEMD_INVOCATION_ID=${id}`, '+', `INVOCATION_ID=${id}`, ...ofProcess];
+  const users = await fromOwnUsers(unit, ports.files, user);
+  const ofProcess = boot === undefined || !pid ? [] : ['+', `_PID=${pid}`, `_BOOT_ID=${boot}`, ...users];
+  // All processes of another service count, because muster does not know to which users they change.
+  const inUnit = unit in identifiers ? users : [];
+  const ofRun = [`_SYSTEMD_INVOCATION_ID=${id}`, ...inUnit, '+', `INVOCATION_ID=${id}`, fromRoot, ...ofProcess];
+  const match = id === '' ? ['--unit', unit, during, ...inUnit] : ofRun;
 
   const [inJournal, inFile] = await Promise.all([
     ports.commands.run(journalctl(lines, ...match), options),
@@ -194,7 +207,11 @@ const identifiers: Readonly<Record<string, readonly string[]>> = {
  * the invocation id. It matches them by unit or by syslog identifier. `sinceSeconds` is a Unix time, and may have a
  * fraction.
  */
-export function strayLinesCommand(unit: UnitDetails, sinceSeconds: number, clock: Clock): string[] {
+export async function strayLinesCommand(
+  unit: UnitDetails,
+  sinceSeconds: number,
+  { clock, files }: Pick<LogPorts, 'files'> & Pick<Ports, 'clock'>,
+): Promise<string[]> {
   const { id, subState, inactiveExitAt, service } = unit;
   // Search the journal only from the unit's last start, because an earlier attempt may have failed for another reason.
   // After an automatic restart that time is unknown, because InactiveExitTimestamp then marks the last exit.
@@ -203,7 +220,9 @@ export function strayLinesCommand(unit: UnitDetails, sinceSeconds: number, clock
   // If corosync's main process has not exited, do not search by the syslog name `corosync`, because the check `corosync
   // -t` logs under it too.
   const names = id === corosync && service?.mainExitCode === 0 ? [] : (identifiers[id] ?? []);
-  const match = [`_SYSTEMD_UNIT=${id}`, ...names.flatMap(name => ['+', `SYSLOG_IDENTIFIER=${name}`])];
+  const users = await fromOwnUsers(id, files, service?.user);
+  const ofUnit = [`_SYSTEMD_UNIT=${id}`, ...(id in identifiers ? users : [])];
+  const match = [...ofUnit, ...names.flatMap(name => ['+', `SYSLOG_IDENTIFIER=${name}`, ...users])];
   return journalctl(200, `--since=@${Math.max(sinceSeconds, Math.floor(started / 1000))}`, ...match);
 }
 
@@ -227,6 +246,14 @@ export function ownWords(unit: string, log: readonly string[]): string | undefin
   const ofDaemon = known[unit];
   return ofDaemon ? ofDaemon(log) : lastOwnLine(log);
 }
+
+/** Returns all that `ownWords` may take from a log, whichever unit has written it. */
+export function quotableWords(log: readonly string[]): string[] {
+  return [...Object.values(known), lastOwnLine].flatMap(read => read(log) ?? []);
+}
+
+/** A quotation from a log begins with one of these, so that muster can keep it from other users. */
+export const logLeads = { unit: 'its last log line: ', agent: 'its agent printed: ' } as const;
 
 const longestLine = 160;
 

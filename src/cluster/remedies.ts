@@ -1,5 +1,10 @@
-/** Holds the remedies that several messages share, and translates their commands for a node that has only crmsh. */
+/** Holds the remedies that several messages share, and fits their commands to the tools and logs of a node. */
+import { shellQuote } from '../lib/shell.ts';
 import type { Files } from '../ports.ts';
+
+export const enableCluster = 'systemctl enable pacemaker corosync';
+
+export const seeLastBoot = 'journalctl -b -1 -e';
 
 export const addQuorumDevice = 'add a quorum device: pcs quorum device add model net host=HOST algorithm=ffsplit';
 
@@ -31,16 +36,18 @@ export const correctHosts =
 export const chooseIpVersion =
   'see which ring name has an IPv6 address in /etc/hosts or in DNS: getent ahosts NAME; remove that address, or add `ip_version: ipv4` to the totem section of /etc/corosync/corosync.conf on all nodes';
 
+export const findError = 'find the error and fix it: journalctl -b -u {unit} | tail -30';
+
 /** Returns the remedy for a unit whose log names the error. */
 export function fixErrorIn(unit: string): string {
-  return `find the error and fix it: journalctl -b -u ${unit} | tail -30`;
+  return findError.replace('{unit}', () => shellQuote(unit));
 }
 
 export const addListenAddress =
   'configure the address or correct the setting; if the address appears late at boot, add an `address` prerequisite for it';
 
 /** Returns the remedy for a daemon that runs but does not answer. `ps` shows the state T for a stopped process. */
-export function resumeOrFindLoad(processes: string): string {
+export function resumeOrFindLoad(processes: '-C corosync' | '$(pgrep ^pacemaker)'): string {
   return `check its state: ps -o pid,stat,wchan:20,args ${processes}; if it is stopped (T), resume it: kill -CONT PID; otherwise check load and I/O: uptime; dmesg | tail`;
 }
 
@@ -64,6 +71,7 @@ export const installHints = {
  * come first, because the first match wins.
  */
 const inCrmsh: Readonly<Record<string, string>> = {
+  [enableCluster]: 'crm cluster enable',
   'pcs cluster node remove NODE --skip-offline --force': 'crm cluster remove NODE --force',
   'pcs cluster setup NAME NODE NODE': 'crm cluster init',
   'pcs cluster setup': 'crm cluster init',
@@ -85,8 +93,35 @@ const inCrmsh: Readonly<Record<string, string>> = {
 
 const commands = Object.keys(inCrmsh).join('|');
 
-/** Replaces the commands of pcs in a text if this node has only crmsh. It never rejects. */
-export async function inOwnTool(text: string, files: Pick<Files, 'type'>): Promise<string> {
+type NodeFiles = Pick<Files, 'type' | 'read'>;
+
+/** Replaces the commands of a text that would not work on this node. It never rejects. */
+export async function forThisNode(text: string, files: NodeFiles): Promise<string> {
+  return withOwnLogs(await inOwnTool(text, files), files).catch(() => text);
+}
+
+const logFiles = [
+  '/var/log/messages',
+  '/var/log/syslog',
+  '/var/log/cluster/corosync.log',
+  '/var/log/corosync/corosync.log',
+  '/var/log/pacemaker/pacemaker.log',
+];
+
+/** Names log files in the place of the journal of an earlier boot, if this node keeps its journal only in memory. */
+async function withOwnLogs(text: string, files: NodeFiles): Promise<string> {
+  if (!text.includes(seeLastBoot)) return text;
+  // journald removes this file once it has moved the journal to a disk.
+  const machine = (await files.read('/etc/machine-id'))?.trim() ?? '';
+  if ((await files.type(`/run/log/journal/${machine}/system.journal`)) === undefined) return text;
+
+  const types = await Promise.all(logFiles.map(path => files.type(path).catch(() => 'file')));
+  const present = logFiles.filter((_, index) => types[index] === 'file');
+  const command = present.length > 0 ? ['less', '+G', ...present].join(' ') : 'ls -lt /var/log';
+  return text.replace('journalctl --list-boots; ', '').replaceAll(seeLastBoot, command);
+}
+
+async function inOwnTool(text: string, files: NodeFiles): Promise<string> {
   const known = new RegExp(commands, 'g');
   if (text.search(known) < 0 || !(await hasOnlyCrmsh(files))) return text;
   return text.replaceAll(known, command => inCrmsh[command] ?? command);

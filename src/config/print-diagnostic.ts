@@ -3,6 +3,7 @@
  * the hint.
  */
 import { redactFileText, sameLength } from '../lib/redact.ts';
+import { shellQuote } from '../lib/shell.ts';
 import { columnsOf, printable } from '../lib/terminal-text.ts';
 import type { Diagnostic } from './diagnostic.ts';
 import { defaultFile } from './load-config.ts';
@@ -19,7 +20,7 @@ export function printDiagnostics(diagnostics: readonly Diagnostic[], sources: re
 
 function whereToSeeMore(sources: readonly SourceText[]): string {
   const [main = defaultFile] = sources.map(({ file }) => file);
-  const command = main === defaultFile ? 'muster check' : `muster check --config ${printable(main)}`;
+  const command = main === defaultFile ? 'muster check' : `muster check --config ${shellQuote(printable(main))}`;
   const file = printable(sources.find(({ isPrivate }) => isPrivate)?.file ?? main);
   return `other users cannot read ${file}, so no text is quoted; to see it, run on a terminal: ${command}\n`;
 }

@@ -1,5 +1,6 @@
 /** Checks whether root may trust a file. Anyone who can change it, or a folder above it, could run commands as root. */
 import { join } from 'node:path';
+import { shellQuote } from '../lib/shell.ts';
 import { printable } from '../lib/terminal-text.ts';
 import type { FileEntry, Files } from '../ports.ts';
 
@@ -41,10 +42,9 @@ export async function distrustOf(path: string, files: Pick<Files, 'entry'>): Pro
 }
 
 function distrustOfEntry(path: string, { type, owner, mode }: FileEntry): Distrust | undefined {
-  const shellWord = /^[\w@%+=:,./-]+$/.test(path) ? path : `'${path.replaceAll("'", `'\\''`)}'`;
   const distrust = (reason: string, command: string) => ({
     message: `${path} ${reason}, who could then run commands as root`,
-    remedy: `${command} ${shellWord}`,
+    remedy: `${command} ${shellQuote(path)}`,
   });
 
   if (owner !== 0) return distrust(`belongs to user ${owner}`, type === 'symlink' ? 'chown -h root' : 'chown root');

@@ -1,7 +1,7 @@
 /** Finds out what `muster down` would do to the cluster, and which of that is a reason to refuse. */
 import { askCrmMon } from '../cluster/crm-mon.ts';
 import { isDcIdle } from '../cluster/live-cib.ts';
-import { inOwnTool } from '../cluster/remedies.ts';
+import { forThisNode } from '../cluster/remedies.ts';
 import { clusterDaemons, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { readLastValid } from '../config/last-valid.ts';
 import { askLosses, type Loss, type Losses } from '../checks/cluster/resources/losses.ts';
@@ -89,7 +89,7 @@ export function asObjection(losses: readonly Loss[]): Objection {
 
 async function withOwnTool(answer: Losses, { files }: Ports): Promise<Losses> {
   if ('reason' in answer) return answer;
-  const translated = answer.losses.map(async loss => ({ ...loss, remedy: await inOwnTool(loss.remedy, files) }));
+  const translated = answer.losses.map(async loss => ({ ...loss, remedy: await forThisNode(loss.remedy, files) }));
   return { losses: await Promise.all(translated) };
 }
 

@@ -7,6 +7,7 @@ import { keepClusterDown } from '../gate/parking.ts';
 import { removeLoginMessage } from '../gate/pointers.ts';
 import { giveSignsOfLife } from '../gate/signs-of-life.ts';
 import { bootUnit } from '../gate/units.ts';
+import { enableCluster, forThisNode } from '../cluster/remedies.ts';
 import type { Config } from '../config/config.ts';
 import { summarise } from '../config/diagnostic.ts';
 import { restartStatus } from '../engine/ending.ts';
@@ -44,7 +45,7 @@ export async function endIfDisabled(caller: Operator, config: Config, ports: Por
   const { service } = await ports.systemd.details(bootUnit);
   if (service?.mainPid !== caller.system.identity().pid) return false;
 
-  caller.notice('cluster-disabled');
+  caller.notice('cluster-disabled', { command: await forThisNode(enableCluster, ports.files) });
   await removeLoginMessage(ports);
   await keepClusterDown(config.services, ports);
   caller.system.giveSign('ended');

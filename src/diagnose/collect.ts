@@ -113,11 +113,13 @@ async function collectUnit(search: Search, unit: string): Promise<UnitEvidence |
   if (details === undefined) return { ...state, log: [] };
 
   // Keep the fraction of the second, because an earlier process of this unit may have logged another failure in it.
-  const strayLines = strayLinesCommand(details, since.getTime() / 1000, ports.clock);
+  const strayLines = await strayLinesCommand(details, since.getTime() / 1000, ports);
   const [{ lines: log }, stray] = await Promise.all([
     // Limit the log by start time too, because the unit's invocation id may be empty. systemd forgets that id after a
     // successful exit, and counts pacemaker's fatal status 100 as a success.
-    readLog(ports, { unit, id: details.invocationId, since }, signal, logLimits).catch(() => noLog),
+    readLog(ports, { unit, id: details.invocationId, user: details.service?.user, since }, signal, logLimits).catch(
+      () => noLog,
+    ),
     state.activeState === 'active' ? undefined : run(search, strayLines),
   ]);
   const unowned = linesOf(stray?.stdout ?? '').filter(line => !log.includes(line));

@@ -3,8 +3,8 @@
  * fits them.
  */
 import type { Case, Diagnosis, FoundCause, Question, Repair } from '../cluster/evidence.ts';
+import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
-import { shellQuote } from '../systemd/unit-name.ts';
 import { hitStartLimit, type Cause } from './cause.ts';
 import { corosyncCauses, keyCauses, quorumCauses } from './causes/corosync.ts';
 import { pacemakerCauses, pacemakerFileCauses, pacemakerRemoteCauses } from './causes/pacemaker.ts';
@@ -47,12 +47,20 @@ export function recognise(evidence: Case): (FoundCause & Repair) | undefined {
     if (!sign) continue;
 
     const words: Readonly<Record<string, string>> = { unit: culprit, ...sign.words };
-    const fill = (text: string) => text.replace(/\{(\w+)\}/g, (place, name: string) => words[name] ?? place);
+    const fill = (text: string, write = (word: string) => word) =>
+      text.replace(/\{(\w+)\}/g, (place, name: string) => (words[name] === undefined ? place : write(words[name])));
     // Whatever the cause, a unit with Restart= may have hit its start limit. The remedy then adds `systemctl
     // reset-failed`, or systemd would refuse the next start.
     const needsReset = code !== 'start-limit' && hitStartLimit(evidence);
     const reset = needsReset ? `; reset the start limit: systemctl reset-failed ${shellQuote(culprit)}` : '';
-    return { code, message: fill(message), why: effect, seen: sign.seen, remedy: fill(remedy + reset), rerun };
+    return {
+      code,
+      message: fill(message),
+      why: effect,
+      seen: sign.seen,
+      remedy: fill(remedy, shellQuote) + reset,
+      rerun,
+    };
   }
   return undefined;
 }

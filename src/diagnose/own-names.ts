@@ -1,12 +1,12 @@
 /** Puts the disks, nodes and servers of this cluster into the commands of a remedy. */
 import { clusterNodes, confSections, readCorosyncConf } from '../cluster/corosync-conf.ts';
-import { inOwnTool } from '../cluster/remedies.ts';
+import { forThisNode } from '../cluster/remedies.ts';
 import { sbdDisksOf } from '../cluster/sbd.ts';
 import { nodeByHostname } from '../kinds/peers.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
+import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
 import { daemonSettings } from '../systemd/environment-file.ts';
-import { shellQuote } from '../systemd/unit-name.ts';
 
 /**
  * Pairs each placeholder in a suggested command, such as DEVICE in `sbd -d DEVICE`, with a function that looks up its
@@ -26,7 +26,7 @@ export async function withOwnNames(remedy: string, ports: Ports): Promise<string
     const words = text.search(placeholder) < 0 ? [] : await ask(ports).catch(() => []);
     if (words.length > 0) text = text.replaceAll(placeholder, () => words.map(shellQuote).join(' '));
   }
-  return inOwnTool(text, ports.files);
+  return forThisNode(text, ports.files);
 }
 
 async function sbdDisks({ files }: Ports): Promise<string[]> {

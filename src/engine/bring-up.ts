@@ -7,6 +7,7 @@ import { gateUnit } from '../gate/units.ts';
 import { abandonedLockspace } from '../cluster/dlm.ts';
 import { behindTheCluster, corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import { timedOut, untilAborted, within } from '../lib/async.ts';
+import { shellQuote } from '../lib/shell.ts';
 import { clauses, listing } from '../lib/text.ts';
 import { isUp, SystemdError } from '../systemd/systemd.ts';
 import { unmetKernelCondition, whyKeptByKernel } from '../systemd/failures.ts';
@@ -221,7 +222,7 @@ async function continueAtOnce(context: RunContext, waits: Waits, stack: StackSta
   const [unmet, ending] = await Promise.all([checking, startInOrder(context, waits)]);
   for (const name of unmet) {
     const message = `prerequisite ${name} is not met, but the cluster was already running: ${waits.watchlist.observationOf(name).reason}`;
-    const remedy = `restore it, or remove it from the prerequisites file; see: muster check ${name}`;
+    const remedy = `restore it, or remove it from the prerequisites file; see: muster check ${shellQuote(name)}`;
     warn(context, 'unmet-while-up', message, remedy);
   }
   return degradedWithout(context, ending, unmet);

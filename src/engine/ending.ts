@@ -8,6 +8,7 @@ import { pacemaker } from '../cluster/units.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { ReasonCode } from '../lib/reason-code.ts';
+import { shellQuote } from '../lib/shell.ts';
 import { listing, mostNamed } from '../lib/text.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import type { Finding, Obstacle } from '../messages/findings.ts';
@@ -96,7 +97,7 @@ export function willRestart(context: RunContext, { outcome, retriesAtBoot = fals
 export const endsWell = ({ outcome }: Ending): boolean => outcome === 'ready' || outcome === 'degraded';
 
 export const seeMissing = (names: readonly string[]): string =>
-  listing('see what is missing: muster check', names, ' ');
+  listing('see what is missing: muster check', names.map(shellQuote), ' ');
 
 export type Blocker = Readonly<Record<'name' | 'kind', string>>;
 
@@ -110,7 +111,7 @@ export function isIndispensable({ name, kind }: Blocker, findings: readonly Save
 export function toSkip(unmet: readonly Blocker[], findings: readonly SavedFinding[]): string {
   if (unmet.some(one => isIndispensable(one, findings))) return '';
   const names = unmet.slice(0, mostNamed).map(({ name }) => name);
-  return listing(`to start without ${names.length === 1 ? 'it' : 'them'}: muster skip`, names, ' ');
+  return listing(`to start without ${names.length === 1 ? 'it' : 'them'}: muster skip`, names.map(shellQuote), ' ');
 }
 
 export function failedBy(unit: string, reason: string): Ending {

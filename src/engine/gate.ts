@@ -1,12 +1,13 @@
 /** Finds what may delay the cluster when all prerequisites are met: jobs of systemd, and `pcs cluster disable`. */
 import { earlierStartsTarget, isClusterDisabled } from '../gate/enabled.ts';
+import { enableCluster, forThisNode } from '../cluster/remedies.ts';
 import { agentDepsTarget, corosync, managerOf, sbds } from '../cluster/units.ts';
 import { prerequisiteUnits, unitsUnderTheCluster, type PrerequisiteUnit } from '../config/prerequisite-units.ts';
 import { ignoreAbort, scope, timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
+import { shellQuote } from '../lib/shell.ts';
 import { shortList } from '../lib/text.ts';
 import { isUp, type UnitState } from '../systemd/systemd.ts';
-import { shellQuote } from '../systemd/unit-name.ts';
 import type { BootQueue } from './boot-queue.ts';
 import { isBoot, isGateShut, unitsOf, warn, type RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
@@ -220,6 +221,6 @@ export async function heldAsDisabled(context: RunContext): Promise<Ending | unde
   if (!isBoot(context) || !(await isClusterDisabled(config, ports))) return undefined;
   const reason = 'the cluster was disabled on this node while muster waited, so muster does not start it';
   const step = 'then: muster up';
-  const advice = `to start it: systemctl enable pacemaker corosync; ${step}`;
+  const advice = await forThisNode(`to start it: ${enableCluster}; ${step}`, ports.files);
   return { outcome: 'held', reason, advice, step, culprit: heldByDisable };
 }

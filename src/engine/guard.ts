@@ -2,6 +2,7 @@
  * The rejoin guard can keep a node out of the cluster after a crash. This file reads its records in
  * /var/lib/muster/guard, and decides whether the node may join.
  */
+import { forThisNode, seeLastBoot } from '../cluster/remedies.ts';
 import { dirname } from 'node:path';
 import * as z from 'zod/mini';
 import type { Rejoin } from '../config/config.ts';
@@ -94,7 +95,8 @@ export function createRejoinGuard({ files, clock, rejoin, bootId }: GuardOptions
       if (damaged && rejoin.afterUncleanShutdown === 'hold') return inDoubt(rejoin, damage, advice, step);
       const decision = decideRejoin({ ...stored, rejoin, bootId, now: clock.wallTime().toISOString() });
       if (write) await save(decision.record);
-      return { ...decision, trouble: damaged ? `${damage}, so the count starts again at 0` : undefined };
+      const held = decision.held && { ...decision.held, advice: await forThisNode(decision.held.advice, files) };
+      return { ...decision, held, trouble: damaged ? `${damage}, so the count starts again at 0` : undefined };
     } catch (error) {
       const trouble = `the rejoin guard cannot ${write ? 'read and write' : 'read'} ${guardFolder} (${messageOf(error)})`;
       return inDoubt(rejoin, trouble, advice, step);
@@ -249,7 +251,7 @@ function holdUnclean({ rejoin, lastRun, record }: GuardFacts): RejoinDecision['h
   const since = lastRun.at === undefined ? '' : `, up since ${formatMoment(lastRun.at)},`;
   return {
     reason: `the cluster on this node${since} was not stopped in order, because the node crashed, was fenced or lost power, or a service failed`,
-    advice: `to find out why: journalctl -b -1 -e; on a peer: stonith_admin --history "*"; ${thenRelease}; after a power cut of the site, release each node`,
+    advice: `to find out why: ${seeLastBoot}; on a peer: stonith_admin --history "*"; ${thenRelease}; after a power cut of the site, release each node`,
     step: thenRelease,
   };
 }
@@ -268,7 +270,7 @@ function holdLoop(counted: GuardRecord['unclean'], { rejoin, now }: GuardFacts):
 
   return {
     reason: `${what}, so it may be in a fence loop (${limit})`,
-    advice: `to find out why: journalctl --list-boots; journalctl -b -1 -e; on a peer: stonith_admin --history "*"; ${thenRelease}`,
+    advice: `to find out why: journalctl --list-boots; ${seeLastBoot}; on a peer: stonith_admin --history "*"; ${thenRelease}`,
     step: thenRelease,
   };
 }

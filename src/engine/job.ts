@@ -248,11 +248,17 @@ const answerLimit: Milliseconds = 250;
  * D-Bus signal that would explain it.
  */
 export async function noticeShutdown({ ports, stop, finished }: RunContext): Promise<void> {
-  const state = await within(ports.systemd.systemState(), answerLimit, ports.clock, finished).catch(() => undefined);
+  const isStopping = async (): Promise<boolean> => {
+    const state = await ports.systemd.systemState();
+    // systemd 239 calls a shutdown `starting` if the boot has not ended.
+    if (state !== 'starting') return state === 'stopping';
+    return (await ports.systemd.list(['shutdown.target'])).some(({ job }) => job?.type === 'start');
+  };
+  const answer = await within(isStopping(), answerLimit, ports.clock, finished).catch(() => false);
   // Late in a shutdown, D-Bus is gone and systemd cannot answer. Process 1 is then named systemd-shutdown, so check
   // that name too.
   const firstProcess = () => ports.files.read('/proc/1/comm').catch(() => undefined);
-  const goesDown = state === 'stopping' || (await firstProcess())?.startsWith('systemd-shutdow');
+  const goesDown = answer === true || (await firstProcess())?.startsWith('systemd-shutdow');
   if (goesDown && !finished.aborted) stop.request('shutdown');
 }
 

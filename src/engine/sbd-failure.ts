@@ -24,7 +24,7 @@ export async function whySbdCannotStart(
   if (sbd.service?.result === 'timeout') return whyAlwaysLate(context, sbd);
 
   // Round the time down, because sbd starts with corosync and may have failed just before pacemaker's attempt began.
-  const argv = strayLinesCommand(sbd, secondsOf(since), ports.clock);
+  const argv = await strayLinesCommand(sbd, secondsOf(since), ports);
   const { stdout } = await ports.commands.run(argv, { timeout: 5000, signal: stop.signal });
   const isKeptOut = linesOf(stdout).some(line => foundFencingMessage.test(line));
   return isKeptOut ? 'its disk holds a fencing message for this node' : undefined;

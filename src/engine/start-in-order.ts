@@ -2,9 +2,9 @@
 import { behindTheCluster, corosync, managerOf, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
 import { scope } from '../lib/async.ts';
+import { shellQuote } from '../lib/shell.ts';
 import { clauses, listing } from '../lib/text.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { shellQuote } from '../systemd/unit-name.ts';
 import { inspectUnitRemedy } from '../systemd/failures.ts';
 import { leavesDaemonsOut, unitsOf, type RunContext } from './context.ts';
 import { seeMissing, stopFirst, type Ending, type FailedService } from './ending.ts';

@@ -13,11 +13,12 @@
  * 5. systemd does not restart muster, because muster.service lists status 1 in RestartPreventExitStatus=.
  */
 import { invocationOf, lastLog, ownWords } from '../cluster/logs.ts';
-import { inOwnTool } from '../cluster/remedies.ts';
+import { forThisNode } from '../cluster/remedies.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
+import { shellQuote } from '../lib/shell.ts';
 import { messageOf } from '../lib/text.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import type { ReadinessLook } from '../services/readiness.ts';
@@ -418,13 +419,13 @@ async function leaveStandby(context: RunContext, signal: AbortSignal): Promise<b
   if (!left) return false;
   if (left.is === 'failed') {
     const message = `muster could not take this node out of standby, so it runs no resources: ${left.reason}`;
-    warn(context, 'standby-kept', message, await inOwnTool('do it by hand: pcs node unstandby', ports.files));
+    warn(context, 'standby-kept', message, await forThisNode('do it by hand: pcs node unstandby', ports.files));
     return false;
   }
 
   const message = `this node (${left.node}) was in standby, and muster took it out because of standby: ${config.stack.standby} in the prerequisites file`;
-  const toKeep = `to keep a node in standby over a start, write standby: keep, or after the start: pcs node standby ${left.node}`;
-  const remedy = await inOwnTool(`nothing to do; ${toKeep}`, ports.files);
+  const toKeep = `to keep a node in standby over a start, write standby: keep, or after the start: pcs node standby ${shellQuote(left.node)}`;
+  const remedy = await forThisNode(`nothing to do; ${toKeep}`, ports.files);
   emit({ type: 'finding', finding: { code: 'standby-left', severity: 'note', message, remedy } });
   return true;
 }

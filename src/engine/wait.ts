@@ -8,6 +8,7 @@ import { behindTheCluster, corosync } from '../cluster/units.ts';
 import { behindTheGate, servicesBehindTheCluster } from '../config/behind-the-gate.ts';
 import type { Config, Prerequisite, Service } from '../config/config.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
+import { shellLine } from '../lib/shell.ts';
 import { mostNamed } from '../lib/text.ts';
 import { isUp, type UnitState } from '../systemd/systemd.ts';
 import { whyNotLoaded } from '../systemd/failures.ts';
@@ -360,7 +361,7 @@ export class Waits {
     const describe = (ofOne: string, ofMany: string) =>
       alone ? `prerequisite ${first} ${ofOne}: ${reason}` : `${names.length} prerequisites ${ofMany}: ${each}`;
 
-    const checkNow = `to check it now: muster check ${shown.join(' ')}`;
+    const checkNow = `to check it now: muster check ${shellLine(shown)}`;
     const ending = { outcome: is, culprit: first, reasonCode, rerunCommand: 'muster up' };
     const others = alone ? '' : `; for the other ${names.length === 2 ? 'one' : 'ones'}: muster report`;
     if (is === 'broken')

@@ -15,6 +15,8 @@ export const loginMessagePath = '/run/motd.d/muster';
 const entryPath = `${runFolder}/journal-entry`;
 const timeout: Milliseconds = 3000;
 
+export const waitsFact = 'muster waits for its prerequisites before it starts the cluster on this node';
+
 export type PointerPorts = Pick<Ports, 'files' | 'commands'>;
 
 /**
@@ -22,7 +24,11 @@ export type PointerPorts = Pick<Ports, 'files' | 'commands'>;
  * rejects, because a failed hint must not stop the cluster's start.
  */
 export async function pointToMuster(fact: string, units: readonly string[], ports: PointerPorts): Promise<void> {
-  await ports.files.write(loginMessagePath, `${fact}.\nTo see why: muster status\n`, 0o644).catch(() => undefined);
+  // crmsh and Ansible send no stop to an inactive unit, so their stop does not end a wait.
+  const toEnd = fact === waitsFact ? 'To keep the cluster down: muster down\n' : '';
+  await ports.files
+    .write(loginMessagePath, `${fact}.\nTo see why: muster status\n${toEnd}`, 0o644)
+    .catch(() => undefined);
   // The command comes first, because `systemctl status` cuts a line at the width of the terminal.
   const line = `see: muster status (${fact})`;
   for (const unit of [corosync, pacemaker, pacemakerRemote].filter(daemon => units.includes(daemon)))

@@ -7,7 +7,7 @@ import type { Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { CommandOptions, CommandResult, Commands } from '../ports.ts';
+import { searchPath, type CommandOptions, type CommandResult, type Commands } from '../ports.ts';
 import { isInSandbox } from './boot-unit.ts';
 import { longestTimer, systemClock } from './clock.ts';
 import { throughShell, withStartProblem } from './through-shell.ts';
@@ -26,7 +26,7 @@ type TextListener = (text: string) => void;
  * must give the same answer by hand and at boot.
  */
 const environment = () => ({
-  PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
+  PATH: searchPath.join(':'),
   LANG: 'C.UTF-8',
   HOME: userInfo().homedir,
 });
@@ -193,6 +193,8 @@ export function outsideArgv(argv: readonly string[], { unit, timeout }: Outside)
   ];
   return [
     ...['systemd-run', `--unit=${unit}`, '--collect', '--pipe', '--wait'],
+    // The default description is the whole command line. systemd 239 logs it at each start, with any password in it.
+    '--description=Check of a prerequisite (muster)',
     ...properties.map(property => `--property=${property}`),
     '--',
     // systemd expands variables in the command, and reads `$$` as one dollar sign.

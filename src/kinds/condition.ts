@@ -3,7 +3,7 @@
  * follows events. The `ready:` check of a service uses the same kinds.
  */
 import type * as z from 'zod/mini';
-import { inOwnTool } from '../cluster/remedies.ts';
+import { forThisNode } from '../cluster/remedies.ts';
 import { ignoreAbort, oneAtATime, untilAborted, type OneAtATime } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { ReasonCode } from '../lib/reason-code.ts';
@@ -292,7 +292,7 @@ async function boundedCheck(poll: Poll, ports: Ports, signal: AbortSignal): Prom
 
   try {
     const seen = await untilAborted(Promise.race([poll.look(ending), limit]), signal);
-    return seen.hint === undefined ? seen : { ...seen, hint: await inOwnTool(seen.hint, ports.files) };
+    return seen.hint === undefined ? seen : { ...seen, hint: await forThisNode(seen.hint, ports.files) };
   } finally {
     finished.abort();
     limit.catch(() => undefined);

@@ -1,12 +1,13 @@
 /** Runs `corosync -t`, which reads corosync.conf as the daemon does, and decides whether the daemon would fail too. */
 import { clusterNodes, usualConf } from '../cluster/corosync-conf.ts';
+import { fromRoot } from '../cluster/log-users.ts';
 import { linesInOwnFile, ownWords } from '../cluster/logs.ts';
 import { chooseIpVersion, getCorosyncConf, installHints } from '../cluster/remedies.ts';
 import { corosync } from '../cluster/units.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { ReasonCode } from '../lib/reason-code.ts';
+import { shellQuote } from '../lib/shell.ts';
 import type { CommandResult, Ports } from '../ports.ts';
-import { shellQuote } from '../systemd/unit-name.ts';
 import { broken, met, unknown, unmet, type Observation } from './condition.ts';
 
 interface ConfFile {
@@ -127,7 +128,7 @@ async function messageInLog(
   signal: AbortSignal,
 ): Promise<string> {
   const options = { timeout: 5000, signal, maxOutput: 128 * 1024 };
-  const ofCorosync = ['--identifier=corosync', `--since=@${Math.floor(since.getTime() / 1000)}`];
+  const ofCorosync = ['--identifier=corosync', fromRoot, `--since=@${Math.floor(since.getTime() / 1000)}`];
   const journal = ['journalctl', '--quiet', '--no-pager', '--output=cat', '--lines=10', ...ofCorosync];
 
   for (let reading = 1; reading <= mostReadings; reading += 1) {

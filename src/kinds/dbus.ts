@@ -4,10 +4,11 @@
  */
 import * as z from 'zod/mini';
 import { untilAborted } from '../lib/async.ts';
+import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
 import { byLastBoot, unitFolder } from '../outlook/outlook.ts';
 import { startsAtBoot, unitOutlook } from '../outlook/units.ts';
-import { isUnitName, shellQuote } from '../systemd/unit-name.ts';
+import { isUnitName } from '../systemd/unit-name.ts';
 import { inspectUnitRemedy, whyNotLoaded } from '../systemd/failures.ts';
 import { askForReason, asUnknown, eventKind, met, unmet, type Observation } from './condition.ts';
 import { textField } from './fields.ts';

@@ -136,13 +136,23 @@ class Initiator {
   }
 
   async #logIn(): Promise<void> {
+    const logins = await this.#logins();
+    const results = await Promise.all(logins.map(which => this.#iscsiadm('node', which)));
+    const withRecord = results.filter(({ exitCode }) => exitCode !== noRecord);
+    this.refusal = (withRecord.length > 0 ? withRecord : results).map(refusalIn).find(Boolean) ?? '';
+  }
+
+  /**
+   * Returns the options of each login. muster prefers `--loginall`, because a login by target name would also use the
+   * portals that an administrator has set to manual.
+   */
+  async #logins(): Promise<string[][]> {
     const wanted = this.#wanted;
-    const automatic = wanted === anyTarget ? [] : await automaticTargets(this.#ports.files).catch(() => []);
-    // muster prefers `--loginall=automatic`, because a login by target name would also use the portals that an
-    // administrator has set to manual.
-    const isAsAtBoot = wanted === anyTarget || automatic.some(({ name }) => isSame(name, wanted));
-    const which = isAsAtBoot ? ['--loginall=automatic'] : ['--targetname', wanted, '--login'];
-    this.refusal = refusalIn(await this.#iscsiadm('node', which));
+    const automatic = await automaticTargets(this.#ports.files).catch(() => []);
+    const targets = automatic.filter(({ name }) => wanted === anyTarget || isSame(name, wanted));
+    if (wanted !== anyTarget && targets.length === 0) return [['--targetname', wanted, '--login']];
+    const modes = targets.some(({ hasOnboot }) => hasOnboot) ? ['automatic', 'onboot'] : ['automatic'];
+    return modes.map(mode => [`--loginall=${mode}`]);
   }
 
   /** Scans the working sessions, because Linux does not notice a LUN that the array maps after the login. */

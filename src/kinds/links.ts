@@ -1,9 +1,9 @@
 /** `link` and `address` check the network interfaces of this node. muster follows netlink events. */
 import * as z from 'zod/mini';
 import { canonicalAddress } from '../lib/ip-address.ts';
+import { shellQuote } from '../lib/shell.ts';
 import { networkOutlook } from '../outlook/network/network.ts';
 import { notKnown } from '../outlook/outlook.ts';
-import { shellQuote } from '../systemd/unit-name.ts';
 import { addressOutlook } from './address-outlook.ts';
 import { eventKind, met, unmet, type Observation } from './condition.ts';
 import { firstOf, scopedAddressPattern, scopedIPv6, textField } from './fields.ts';

@@ -7,6 +7,7 @@ import * as z from 'zod/mini';
 import { knownAddresses } from '../cluster/host-names.ts';
 import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
 import type { NetworkReasonCode } from '../lib/reason-code.ts';
+import { shellQuote } from '../lib/shell.ts';
 import type { NetworkFailure } from '../ports.ts';
 import { listenerOutlook } from '../outlook/listeners.ts';
 import { returns, type Outlook, type RunningNode } from '../outlook/outlook.ts';
@@ -24,7 +25,7 @@ const hints: Readonly<Partial<Record<NetworkReasonCode, (host: string) => string
   silent: host => `${host} is down or unreachable, or a firewall drops the packets`,
   'no-route': host => `${host} does not answer on its network, or a firewall rejects it; see: ip neigh`,
   unreachable: host => `there is no route to ${host} yet; see: ip route`,
-  'unknown-name': host => `${checkNames}: getent ahosts ${host}`,
+  'unknown-name': host => `${checkNames}: getent ahosts ${shellQuote(host)}`,
   'name-server-silent': () => nameServers,
   'name-server-failed': () => nameServers,
 };

@@ -6,6 +6,7 @@ import * as z from 'zod/mini';
 import { askCrmMon, askNodeName, withoutNumber, type ClusterResource, type CrmView } from '../cluster/crm-mon.ts';
 import { allowAllResources } from '../cluster/remedies.ts';
 import { noted } from '../lib/schema.ts';
+import { shellQuote } from '../lib/shell.ts';
 import { notKnown } from '../outlook/outlook.ts';
 import { met, polledKind, unmet, type Observation } from './condition.ts';
 import { textField } from './fields.ts';
@@ -77,7 +78,7 @@ export function judgeResource(name: string, view: CrmView, here: string | undefi
   const concerns = (each: ClusterResource) => here === undefined || isHere(each);
   const blocked = all.find(each => each.blocked && (missing.length > 0 || concerns(each)));
   if (blocked) {
-    const hint = `see what failed: crm_mon -1 --failcounts; fix it, then: crm_resource --cleanup --resource ${name}`;
+    const hint = `see what failed: crm_mon -1 --failcounts; fix it, then: crm_resource --cleanup --resource ${shellQuote(name)}`;
     return unmet(`${titled(blocked)} is blocked${at(blocked)}, so pacemaker does nothing more about it`, hint);
   }
 
@@ -95,7 +96,10 @@ export function judgeResource(name: string, view: CrmView, here: string | undefi
 
   const title = titled(worst);
   if (worst.disabled)
-    return unmet(`${title} is stopped, because its target-role is Stopped`, `start it: pcs resource enable ${name}`);
+    return unmet(
+      `${title} is stopped, because its target-role is Stopped`,
+      `start it: pcs resource enable ${shellQuote(name)}`,
+    );
 
   const elsewhere = hasNodes(worst) && !isHere(worst) ? `${at(worst)}, not here (${here ?? ''})` : '';
   if (isStarting(worst)) return unmet(`${title} is starting${elsewhere}`);
@@ -154,7 +158,7 @@ function stopCauseOf(
   view: CrmView,
 ): StopCause | undefined {
   const { id, managed, lockedTo } = stopped;
-  const own = view.nodes.filter(node => node.name === here);
+  const own = view.nodes.find(node => node.name === here);
 
   if (view.stopsAll) return { reason: 'stop-all-resources is set', hint: `end it: ${allowAllResources}` };
   if (view.maintenanceMode)
@@ -162,15 +166,16 @@ function stopCauseOf(
       reason: 'the cluster is in maintenance',
       hint: 'end the maintenance: pcs property set maintenance-mode=false',
     };
-  if (own.some(node => node.maintenance))
+  if (own?.maintenance)
     return {
       reason: `this node (${here}) is in maintenance`,
-      hint: `end the maintenance: pcs node unmaintenance ${here}`,
+      hint: `end the maintenance: pcs node unmaintenance ${shellQuote(own.name)}`,
     };
 
-  if (!managed) return { reason: 'it is unmanaged', hint: `let the cluster manage it: pcs resource manage ${name}` };
+  if (!managed)
+    return { reason: 'it is unmanaged', hint: `let the cluster manage it: pcs resource manage ${shellQuote(name)}` };
   if (lockedTo !== undefined && lockedTo !== here) {
-    const hint = `start ${lockedTo}, or let it run elsewhere: crm_resource --refresh --resource ${name} --node ${lockedTo}`;
+    const hint = `start ${lockedTo}, or let it run elsewhere: crm_resource --refresh --resource ${shellQuote(name)} --node ${shellQuote(lockedTo)}`;
     return { reason: `it waits for ${lockedTo}, where it ran before that node was shut down (shutdown-lock)`, hint };
   }
 
@@ -180,9 +185,12 @@ function stopCauseOf(
   if (failure) {
     const detail = failure.reason === '' ? '' : `: ${failure.reason}`;
     const reason = `${failure.operation} failed on ${failure.node}${detail}`;
-    return { reason, hint: `fix that, then: crm_resource --cleanup --resource ${name}` };
+    return { reason, hint: `fix that, then: crm_resource --cleanup --resource ${shellQuote(name)}` };
   }
 
-  if (!own.some(node => node.standby)) return undefined;
-  return { reason: `this node (${here}) is in standby`, hint: `end the standby: pcs node unstandby ${here}` };
+  if (!own?.standby) return undefined;
+  return {
+    reason: `this node (${here}) is in standby`,
+    hint: `end the standby: pcs node unstandby ${shellQuote(own.name)}`,
+  };
 }

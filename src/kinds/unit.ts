@@ -3,15 +3,16 @@
  * `inactive`. muster follows D-Bus signals.
  */
 import * as z from 'zod/mini';
-import { askLastWords } from '../cluster/logs.ts';
+import { askLastWords, logLeads } from '../cluster/logs.ts';
 import { untilAborted } from '../lib/async.ts';
 import { noted } from '../lib/schema.ts';
+import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
 import { deviceOutlook } from '../outlook/devices.ts';
 import { mountOutlook } from '../outlook/mounts.ts';
 import { idleUnitOutlook, unitOutlook } from '../outlook/units.ts';
 import { isDevice, isUp, restartIsDue, startIsQueued, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
-import { completeUnitName, isUnitName, pathOfUnit, shellQuote, unitType } from '../systemd/unit-name.ts';
+import { completeUnitName, isUnitName, pathOfUnit, unitType } from '../systemd/unit-name.ts';
 import { toPullIn, stateOf, unmetConditions, whyNotLoaded, whyServiceDown, whySkipped } from '../systemd/failures.ts';
 import {
   askForReason,
@@ -140,7 +141,7 @@ export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Con
     const words = hasFailed ? await askLastWords(ports, details, signal) : undefined;
     return words === undefined
       ? observation
-      : { ...observation, reason: `${observation.reason}; its last log line: ${words}` };
+      : { ...observation, reason: `${observation.reason}; ${logLeads.unit}${words}` };
   }
 
   async function checkOnce(signal: AbortSignal): Promise<Observation> {
@@ -158,7 +159,8 @@ export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Con
 
       const changed = (state: UnitState) => {
         latest = state;
-        ran = state.activeState !== 'failed' && (ran || isAtWork(state));
+        // systemd 239 does not signal the state `failed` before an automatic restart.
+        ran = state.activeState !== 'failed' && !restartIsDue(state) && (ran || isAtWork(state));
         const observation = rules.byState(state);
         if (observation) report(observation);
         // muster retries the request for the unit's details if it fails. A new event comes when systemd is back after

@@ -25,8 +25,8 @@ const programs = [
  * Program names that also occur as ordinary words in advice, such as `find` and `mount`. They count as a command only
  * before an option, a path, a number or a placeholder.
  */
-const programsOrWords = 'corosync|pacemakerd|sbd|multipath|install|find|free|kill|mount|ping|head|watch';
-const commandStart = String.raw`(?:(?:${programs})(?= |;|$)|(?:${programsOrWords}) [-/A-Z\d])`;
+const programsOrWords = 'corosync|pacemakerd|sbd|multipath|install|find|free|kill|mount|ping|head|watch|less';
+const commandStart = String.raw`(?:(?:${programs})(?= |;|$)|(?:${programsOrWords}) [-+/A-Z\d])`;
 
 const inQuotes = String.raw`'[^']*'|"[^"]*"|\\.`;
 const command = new RegExp(String.raw`^${commandStart}(?:${inQuotes}|(?!; ).)*`, 's');

@@ -2,6 +2,8 @@
  * Finds faults such as a byte order mark in corosync.conf, /etc/fstab and similar files. The file looks right in an
  * editor, but the program that reads it misreads it.
  */
+import { shellQuote } from './shell.ts';
+/* eslint muster/quoted-in-commands: off -- `misreading` quotes the name of the file before a fault gets it. */
 
 interface Fault {
   /**
@@ -11,7 +13,7 @@ interface Fault {
   readonly pattern: RegExp;
   /** The description of the fault, such as `is not UTF-8`. It follows "line 3 of FILE" in the message. */
   readonly is: string;
-  /** Returns the command that fixes `file`. `bytes` are the bytes of the faulty character, escaped for sed. */
+  /** Returns the command that fixes `file`, which is quoted already. `bytes` are the bytes of the faulty character, escaped for sed. */
   readonly mend: (file: string, bytes: string, line: number) => string;
 }
 
@@ -129,7 +131,7 @@ export function misreading(file: string, text: string): Misreading | undefined {
   if (text.length >= largest)
     return {
       message: `${file} is larger than 1 MiB, and muster reads only the beginning`,
-      remedy: `this is probably the wrong file; see: head ${file}`,
+      remedy: `this is probably the wrong file; see: head ${shellQuote(file)}`,
       isRefused: false,
     };
 
@@ -142,7 +144,7 @@ export function misreading(file: string, text: string): Misreading | undefined {
     const bytes = Buffer.from(upTo.slice(-1)).toString('hex').toUpperCase().replace(/../g, '\\x$&');
     return {
       message: `line ${line} of ${file} ${is}, which ${reader.program} misreads`,
-      remedy: `correct the file: ${mend(file, bytes, line)}`,
+      remedy: `correct the file: ${mend(shellQuote(file), bytes, line)}`,
       isRefused: reader.refuses === true,
     };
   }

@@ -15,7 +15,7 @@ export const changeMessages = {
     'Fix the file before the next boot. `muster check` shows all problems.',
   ),
   'cluster-disabled': notice(
-    'the cluster is disabled on this node, so muster does not start it; to enable it: systemctl enable pacemaker corosync',
+    'the cluster is disabled on this node, so muster does not start it; to enable it: {command}',
     'Somebody has disabled pacemaker.service, by itself or with the whole cluster. muster.service then stops without a run.',
     'To start the cluster at each boot, enable it again. To start it only now, run `muster up`.',
   ),

@@ -81,7 +81,7 @@ export const findings = {
     'Run `muster install`, which also disables a timer that only starts a daemon. In another unit, replace `Requires=` or `Wants=` of the daemon with `After=`.',
   ),
   circular: finding(
-    { error: '', warning: 'if the prerequisite is optional, or may be met at boot all the same' },
+    { error: '', warning: 'if the prerequisite is optional, or a boot may still meet it' },
     'A prerequisite waits for something that only the cluster starts, such as a file system or an address of a resource. corosync waits for the prerequisite, so both wait until the deadline.',
     'Wait for what lies under the resource: the device of the file system, the link of the address, or the server of the data. To wait for the pcsd of this node, enable pcsd.service.',
   ),
@@ -128,6 +128,14 @@ export const findings = {
   'job-given-up': warning(
     'resource-agents-deps.target waited for a unit that the file does not require. That unit was still starting at the deadline, or when it was skipped. muster started the cluster without it.',
     'See `systemctl status` of the unit in the message. Give the unit a `TimeoutStartSec=`.',
+  ),
+  'corosync-enabled': warning(
+    'This node has only crmsh, and corosync.service is enabled. crmsh leaves it so when it disables the cluster. If muster is then removed or cannot run, corosync boots without pacemaker.',
+    'Run `systemctl disable corosync`. That stops nothing, and pacemaker still starts corosync.',
+  ),
+  'command-untrusted': warning(
+    'muster runs a `command` as root. Another user can change its program or script, or a folder above it.',
+    'Give the file and its folders to root. Or run it as its owner: `command: [runuser, -u, USER, --, PROGRAM]`.',
   ),
   'daemon-unlisted': error(
     '`services` replaces the default list, and lacks a cluster daemon that is enabled. muster then neither verifies that daemon nor stops it in order.',

@@ -1,7 +1,7 @@
 /** Predicts whether a block device is there again after a boot. */
 import { basename } from 'node:path';
 import { iscsiRecords, iscsiSessions, loginStarters, recordFolders, type IscsiTarget } from '../cluster/iscsi.ts';
-import { shellQuote } from '../systemd/unit-name.ts';
+import { shellQuote } from '../lib/shell.ts';
 import {
   atLeastOf,
   byLastBoot,

@@ -2,8 +2,9 @@
 import { sbds } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { walk } from '../lib/graph.ts';
+import { shellQuote } from '../lib/shell.ts';
 import { isUp, type UnitFacts } from '../systemd/systemd.ts';
-import { shellQuote, unitType } from '../systemd/unit-name.ts';
+import { unitType } from '../systemd/unit-name.ts';
 import { toPullIn, unmetConditions, whyNotLoaded } from '../systemd/failures.ts';
 import {
   byLastBoot,

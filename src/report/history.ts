@@ -5,6 +5,7 @@ import * as z from 'zod/mini';
 import { messageOf } from '../lib/text.ts';
 import type { Message } from '../messages/catalogue.ts';
 import type { Files } from '../ports.ts';
+import { privatePathOf, readReports, writeReports } from './private-logs.ts';
 import { parseJson, reportSchema, type Report } from './report.ts';
 
 /** muster keeps this many of the newest runs of a boot, and this many of the newest boots. */
@@ -59,7 +60,7 @@ export async function addRun(history: History, report: Report): Promise<boolean>
   const record = { schema: 'muster.boot/1', bootId, runs: [...earlier, report].slice(-mostRuns) };
 
   try {
-    await files.write(`${folder}/${name}`, `${JSON.stringify(record)}\n`);
+    await writeReports(files, `${folder}/${name}`, record);
   } catch (error) {
     notice('report-not-kept', { reason: `${name} cannot be written: ${messageOf(error)}` });
     return false;
@@ -110,7 +111,7 @@ async function readRecord(history: History, name: string): Promise<BootRecord | 
 /** Reads the file of a boot without validating its runs, so any of them may be damaged. */
 async function readFile(history: History, name: string): Promise<z.output<typeof schema> | undefined> {
   const skip = (reason: string) => history.notice('record-skipped', { file: name, reason });
-  const reading = history.files.read(`${history.folder}/${name}`, Infinity);
+  const reading = readReports(history.files, `${history.folder}/${name}`);
   const text = await reading.catch((error: unknown) => skip(messageOf(error)));
   if (text === undefined) return undefined;
 
@@ -125,7 +126,9 @@ async function forgetOldBoots(history: History, justWritten: string): Promise<vo
   const names = await list(history);
   const others = names.filter(name => isRecordName(name) && name !== justWritten);
   const halfWritten = names.filter(name => temporaryPattern.test(name));
-  for (const name of [...others.slice(mostBoots - 1), ...halfWritten]) {
+  const old = others.slice(mostBoots - 1);
+  const copies = old.map(privatePathOf).filter(name => names.includes(name));
+  for (const name of [...copies, ...old, ...halfWritten]) {
     try {
       await history.files.remove(`${history.folder}/${name}`);
     } catch (error) {

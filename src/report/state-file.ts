@@ -9,6 +9,7 @@ import type { Milliseconds } from '../lib/duration.ts';
 import { messageOf } from '../lib/text.ts';
 import type { Message } from '../messages/catalogue.ts';
 import type { Clock, Files } from '../ports.ts';
+import { writeReports } from './private-logs.ts';
 import { parseJson, reportSchema, type Known } from './report.ts';
 import { toReport } from './to-report.ts';
 
@@ -64,7 +65,7 @@ export function createStateFile({ files, folder, clock, pid, notice }: StateFile
     if (!report) return;
     const document: StateDocument = { schema: 'muster.state/1', pid, writtenAtMs: clock.now(), report };
     try {
-      await files.write(`${folder}/${stateFileName}`, `${JSON.stringify(document)}\n`);
+      await writeReports(files, `${folder}/${stateFileName}`, document);
     } catch (error) {
       if (!isErrorReported) notice('state-unwritable', { file: stateFileName, reason: messageOf(error) });
       isErrorReported = true;

@@ -12,13 +12,13 @@ import {
   type Tools,
 } from '../cluster/crm-mon.ts';
 import { lockUsersBeside } from '../cluster/dlm.ts';
-import { inOwnTool } from '../cluster/remedies.ts';
+import { forThisNode } from '../cluster/remedies.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
+import { shellQuote } from '../lib/shell.ts';
 import { clauses, count, messageOf, shortList } from '../lib/text.ts';
 import type { ObjectionCode } from '../messages/objections.ts';
 import type { Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { shellQuote } from '../systemd/unit-name.ts';
 import { firstLine, quorumLook } from './corosync.ts';
 import { losesQuorum, quorumAfterLeaving, tieBreakerOf } from './quorum-after.ts';
 
@@ -65,7 +65,7 @@ export async function objectionsToStop(ports: Ports, signal: AbortSignal, { vote
     quorumObjection(quorum, known?.view),
     hasLocks ? await locks(here, ports.files) : undefined,
   ].filter(each => each !== undefined);
-  return Promise.all(found.map(async each => ({ ...each, remedy: await inOwnTool(each.remedy, ports.files) })));
+  return Promise.all(found.map(async each => ({ ...each, remedy: await forThisNode(each.remedy, ports.files) })));
 }
 
 function resourceObjections(resources: ResourcesHere | Unseen | undefined): (Objection | undefined)[] {

@@ -4,6 +4,7 @@
  * order, an interruption at any step leaves a node that still starts its whole cluster.
  */
 import { bootLink, enabledMark } from '../gate/enabled.ts';
+import { enableCluster, forThisNode } from '../cluster/remedies.ts';
 import { clusterDaemons, lastOfTheCluster, pacemaker, pcsd, qdevice } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';
@@ -70,7 +71,8 @@ export async function planTakeover(
   const { removals, relinking, unlinking } = await planUndoing(record, unitFiles, context);
 
   const keptDisabled = await collect(record.units, async unit => ((await onlyStartsDaemon(unit, files)) ? [unit] : []));
-  const wanted = unitsWanted(config, record, isFirst && isLastUsable).filter(unit => !keptDisabled.includes(unit));
+  const services = isFirst ? await servicesToEnable(config, unitFiles) : [];
+  const wanted = unitsWanted(services, record, isFirst && isLastUsable).filter(unit => !keptDisabled.includes(unit));
   const disabled = await collect(wanted, async unit => ((await unitFiles.stateOf(unit)) === 'disabled' ? [unit] : []));
   const enable = (unit: string) =>
     unitStep('enable', unit, unitFiles, record.units.includes(unit) ? 'muster had disabled it' : '');
@@ -93,7 +95,9 @@ export async function planTakeover(
     ...unlinking,
   ];
 
-  const notes = notesFor(isClusterDisabled, isLastMissing ? last : undefined);
+  const notes = await Promise.all(
+    notesFor(isClusterDisabled, isLastMissing ? last : undefined).map(note => forThisNode(note, files)),
+  );
   // muster 0.1.0 disabled the cluster daemons. While pacemaker is missing or masked, install.json keeps listing them,
   // so that they are enabled later.
   const notYet = isLastMissing ? record.units.filter(isOfTheCluster) : [];
@@ -104,7 +108,7 @@ function notesFor(isClusterDisabled: boolean, missingDaemon: string | undefined)
   const notes: string[] = [];
   if (isClusterDisabled)
     notes.push(
-      'the cluster is disabled on this node, so muster does not start it at boot; to enable it: systemctl enable pacemaker corosync',
+      `the cluster is disabled on this node, so muster does not start it at boot; to enable it: ${enableCluster}`,
     );
   if (missingDaemon !== undefined)
     notes.push(
@@ -122,13 +126,28 @@ export function isOfTheCluster(unit: string): boolean {
 }
 
 /**
- * Returns the units that `muster install` enables: those that an earlier muster version disabled and, at the first
- * installation, the `services:` except pcsd.
+ * Returns the units that `muster install` enables: those that an earlier muster version disabled, and the `services` of a
+ * first installation.
  */
-function unitsWanted({ services }: Config, record: InstallRecord, isFirst: boolean): string[] {
+function unitsWanted(services: readonly string[], record: InstallRecord, isFirst: boolean): string[] {
   if (!isFirst) return record.units.filter(unit => !isOfTheCluster(unit));
-  const units = new Set([...services.map(({ unit }) => unit).filter(unit => unit !== pcsd), ...record.units]);
   // Enable pacemaker before corosync. If only corosync were enabled, a package upgrade could restart it without
   // pacemaker.
-  return [...units].sort((a, b) => Number(b === pacemaker) - Number(a === pacemaker));
+  return [...new Set([...services, ...record.units])].sort((a, b) => Number(b === pacemaker) - Number(a === pacemaker));
+}
+
+/**
+ * Returns the services that need a link of their own, which pcsd does not. A service that another one pulls in gets none,
+ * because `crm cluster disable` would leave it enabled. The link of the last daemon says that the cluster is enabled.
+ */
+async function servicesToEnable({ services }: Config, unitFiles: UnitFiles): Promise<string[]> {
+  const units = services.map(({ unit }) => unit).filter(unit => unit !== pcsd);
+  const last = lastOfTheCluster(units);
+  const kept = new Set<string>();
+  const pulledIn = new Set<string>();
+  for (const unit of new Set([last ?? [], units.toReversed()].flat())) {
+    if (unit === last || !(pulledIn.has(unit) || (await unitFiles.isPulledIn(unit)))) kept.add(unit);
+    for (const other of await unitFiles.pulledInBy(unit)) pulledIn.add(other);
+  }
+  return units.filter(unit => kept.has(unit));
 }

@@ -11,9 +11,9 @@ import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { goodStartPath } from '../checks/boot/good-start.ts';
 import { lastValidPath } from '../config/last-valid.ts';
 import { guardFiles, guardFolder } from '../engine/guard.ts';
+import { shellQuote } from '../lib/shell.ts';
 import type { Files } from '../ports.ts';
 import type { UnitFacts } from '../systemd/systemd.ts';
-import { shellQuote } from '../systemd/unit-name.ts';
 import { dropInSteps } from './drop-ins.ts';
 import { dependsOnPacemaker, planUndoing } from './earlier-versions.ts';
 import { unitsToEnable, withUnrecorded } from './files.ts';
@@ -99,9 +99,11 @@ async function handBackParkedUnits({ files, systemd, commands, program }: Instal
 
 async function whoStartsNow({ systemd }: InstallContext): Promise<string> {
   const daemons = await Promise.all([pacemaker, pacemakerRemote, corosync].map(unit => systemd.unit(unit)));
-  if (daemons.some(({ unitFileState }) => unitFileState === 'enabled'))
-    return 'from the next boot on, systemd starts the cluster without muster';
-  return 'no daemon of the cluster is enabled, so the next boot starts none';
+  const [first] = daemons.filter(({ unitFileState }) => unitFileState === 'enabled');
+  if (first === undefined) return 'no daemon of the cluster is enabled, so the next boot starts none';
+  if (first.name === corosync && daemons[0]?.loadState === 'loaded')
+    return 'only corosync is enabled, so from the next boot on it votes without pacemaker; to prevent that: systemctl disable corosync';
+  return 'from the next boot on, systemd starts the cluster without muster';
 }
 
 interface GivenBack {

@@ -1,10 +1,15 @@
 /** Enables and disables units, through a running systemd or in a chroot. */
+import { corosync, pacemaker } from '../cluster/units.ts';
 import type { CommandResult } from '../ports.ts';
 import type { InstallContext, OfflineContext, Step } from './steps.ts';
 
 export interface UnitFiles {
   /** Returns the state of the unit file, as `systemctl is-enabled` prints it. */
   stateOf(unit: string): Promise<string>;
+  /** Returns the units that a start of this one starts too. */
+  pulledInBy(unit: string): Promise<readonly string[]>;
+  /** True if an enabled service starts this unit too. */
+  isPulledIn(unit: string): Promise<boolean>;
   enable(unit: string): Promise<void>;
   disable(unit: string): Promise<void>;
 }
@@ -12,6 +17,16 @@ export interface UnitFiles {
 export function unitFilesOnline({ systemd }: InstallContext): UnitFiles {
   return {
     stateOf: async unit => (await systemd.unit(unit)).unitFileState,
+    async pulledInBy(unit) {
+      const { requires, wants, bindsTo } = await systemd.unit(unit);
+      return [...requires, ...wants, ...bindsTo];
+    },
+    async isPulledIn(unit) {
+      const { requiredBy, wantedBy, boundBy } = await systemd.unit(unit);
+      const services = [...requiredBy, ...wantedBy, ...boundBy].filter(name => name.endsWith('.service'));
+      const pullers = await Promise.all(services.map(name => systemd.unit(name)));
+      return pullers.some(({ unitFileState }) => unitFileState === 'enabled');
+    },
     enable: unit => systemd.enable([unit]),
     disable: unit => systemd.disable([unit]),
   };
@@ -31,6 +46,9 @@ export function unitFilesOffline({ commands }: OfflineContext): UnitFiles {
 
   return {
     stateOf: async unit => (await systemctl('is-enabled', unit)).stdout.trim(),
+    // Only a running systemd knows the dependencies. This one holds on every distribution.
+    pulledInBy: unit => Promise.resolve(unit === pacemaker ? [corosync] : []),
+    isPulledIn: () => Promise.resolve(false),
     enable: unit => change('enable', unit),
     disable: unit => change('disable', unit),
   };

@@ -2,7 +2,9 @@
  * Builds the headline of `muster status`: the node's state in one line, with reason and remedy. The current state of
  * the daemons and of muster.service overrides the last report, which may come from an earlier boot.
  */
+import { enableCluster } from '../cluster/remedies.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
+import { shellLine, shellQuote } from '../lib/shell.ts';
 import { joinNames, shortList } from '../lib/text.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import type { Report } from '../report/report.ts';
@@ -17,7 +19,6 @@ import {
   withCode,
 } from '../report/phrases/outcome.ts';
 import { daemonName } from '../report/phrases/phase.ts';
-import { shellQuote } from '../systemd/unit-name.ts';
 import { wordOf, type NodeState } from './node-state.ts';
 import {
   isUnchecked,
@@ -237,8 +238,8 @@ function factsOf(rechecks: readonly Recheck[], { prerequisites }: Report): strin
 }
 
 function toCheck(rechecks: readonly Recheck[]): string {
-  const names = rechecks.slice(0, 5).map(({ name }) => name);
-  return `see what is missing: muster check ${names.join(' ')}`;
+  const names = rechecks.slice(0, 5).map(({ name = '' }) => name);
+  return `see what is missing: muster check ${shellLine(names)}`;
 }
 
 function withoutRun(view: StatusView, when: string): Headline {
@@ -265,7 +266,14 @@ function unitWords({ failure, isInstalled, isStarting, isEnabled, active }: Boot
   return isEnabled ? 'muster.service was not started' : 'muster.service is not enabled';
 }
 
-function adviceWithoutRun({ bootUnit, file, daemons, sawSystemd, isDisabled }: StatusView): Partial<Headline> {
+function adviceWithoutRun({
+  bootUnit,
+  file,
+  daemons,
+  sawSystemd,
+  isDisabled,
+  commands,
+}: StatusView): Partial<Headline> {
   const failure = bootUnit?.failure;
   if (failure && failure.exitStatus !== exitStatus.invalidFile)
     return { remedy: 'see its messages: journalctl -b -u muster' };
@@ -276,7 +284,7 @@ function adviceWithoutRun({ bootUnit, file, daemons, sawSystemd, isDisabled }: S
   if (bootUnit?.isStarting || !sawSystemd) return {};
 
   const up = allWork(daemons) ? '' : 'muster up';
-  const enable = `to start at each boot: systemctl enable pacemaker corosync${prefixed('; now: ', up)}`;
+  const enable = `to start at each boot: ${commands?.enable ?? enableCluster}${prefixed('; now: ', up)}`;
   if (isDisabled) return { reason: 'the cluster is disabled on this node', remedy: enable };
   if (!bootUnit || (bootUnit.isInstalled && bootUnit.isEnabled)) return { remedy: up };
   return { remedy: `to start at each boot: muster install${prefixed('; only now: ', up)}` };

@@ -1,5 +1,6 @@
 /** Gathers everything that `muster status` shows about this node. */
 import { isClusterDisabled } from '../gate/enabled.ts';
+import { enableCluster, forThisNode, seeLastBoot } from '../cluster/remedies.ts';
 import { lastOfTheCluster } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { summarise } from '../config/diagnostic.ts';
@@ -52,7 +53,11 @@ export async function inspectNode(
   const optional = config?.services.filter(({ required }) => !required).map(({ unit }) => unit) ?? [];
   const count = caller.bus === 'system' ? await countCrashes(caller.host.files) : 0;
   const crashes = { count, most: config?.rejoin.maxUncleanBoots };
-  const stored = { host, bootId, file: await fileViewOf(caller, loaded), optional, crashes, ...lastRun };
+  const commands = {
+    enable: await forThisNode(enableCluster, caller.host.files),
+    lastBoot: await forThisNode(seeLastBoot, caller.host.files),
+  };
+  const stored = { host, bootId, file: await fileViewOf(caller, loaded), optional, crashes, commands, ...lastRun };
 
   const asking = caller.withPortsToLook(async ports => {
     const inspection = { caller, ports, signal, ...manner };

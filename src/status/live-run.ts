@@ -4,6 +4,7 @@
  */
 import type { Milliseconds } from '../lib/duration.ts';
 import { messageOf } from '../lib/text.ts';
+import { readReports } from '../report/private-logs.ts';
 import type { Report } from '../report/report.ts';
 import { parseState, stateFileName, type StateDocument } from '../report/state-file.ts';
 import type { Observer } from './observer.ts';
@@ -22,7 +23,7 @@ export const statePath = ({ runtime }: Observer): string => `${runtime}/${stateF
 export async function readState(caller: Observer, notice = caller.notice): Promise<StateDocument | undefined> {
   const file = statePath(caller);
   const unseen = (error: unknown) => notice('run-unseen', { reason: messageOf(error) });
-  const text = await caller.host.files.read(file, Infinity).catch(unseen);
+  const text = await readReports(caller.host.files, file).catch(unseen);
   if (text === undefined) return undefined;
 
   const state = parseState(text);

@@ -1,5 +1,6 @@
 /** The text of `muster status`: the run in progress or the last one, and the daemons as they are now. */
 import { describeCount } from '../checks/cluster/resources/exclusions.ts';
+import { clusterDaemons } from '../cluster/units.ts';
 import { apply, initialState, type RunState } from '../engine/state.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { count, shortList } from '../lib/text.ts';
@@ -47,6 +48,7 @@ export function renderStatus(view: StatusView, style: Style): string {
   addChoices(page, view);
   addEvidence(page, view);
   addWaiting(page, view);
+  addWayToStop(page, view);
   addDaemons(page, view.daemons);
   if (view.nextBoot) addBriefly(page, view.nextBoot);
   return String(page);
@@ -125,6 +127,14 @@ function addWaiting(page: Page, { waiting = [] }: StatusView): void {
     mostListed,
   );
   page.say('  units:   ', `${phase}, and these start with the cluster: ${units}`);
+}
+
+/** crmsh and Ansible send no stop to an inactive unit, so their stop does not end a wait. */
+function addWayToStop(page: Page, { bootUnit, daemons }: StatusView): void {
+  const cluster = daemons.filter(({ unit }) => clusterDaemons.includes(unit));
+  const isDown = cluster.length > 0 && cluster.every(({ active }) => ['inactive', 'failed'].includes(active));
+  if (isDown && bootUnit?.isStarting)
+    page.say('  to stop: ', '`muster down` ends the wait, and keeps the cluster down');
 }
 
 /** Lists the daemons in the words of `pcs status`, such as `corosync: active/enabled`. */

@@ -54,6 +54,8 @@ export interface StatusView {
   readonly nextBoot?: NextBoot | undefined;
   /** The units that wait for the cluster. */
   readonly waiting?: readonly WaitingUnit[];
+  /** The commands that enable the cluster and show the log of the last boot on this node. */
+  readonly commands?: Readonly<Record<'enable' | 'lastBoot', string>>;
   /** True if the cluster is disabled on this node, as after `pcs cluster disable`. */
   readonly isDisabled?: boolean;
   /** The results of checking again the prerequisites that this boot's last run missed, or the cause of its failure. */
@@ -113,8 +115,8 @@ export interface LiveDaemon {
   readonly lastWords?: string;
 }
 
-export function crashesOf({ crashes }: StatusView): Finding | undefined {
-  return crashes && describeCrashes(crashes.count, crashes.most);
+export function crashesOf({ crashes, commands }: StatusView): Finding | undefined {
+  return crashes && describeCrashes(crashes.count, crashes.most, commands?.lastBoot);
 }
 
 export function needsReboot({ obstacles }: StatusView): Obstacle | undefined {

@@ -2,10 +2,10 @@
  * Turns systemd's data about a unit that is down into a code, a fact such as "is masked", and a remedy. Messages print
  * the fact after the unit's name. In a remedy, `{unit}` stands for that name.
  */
+import { shellQuote } from '../lib/shell.ts';
 import type { Files } from '../ports.ts';
 import type { FailedCommand, UnitCondition, UnitDetails, UnitFacts } from './properties.ts';
 import { isUp, type JobEnd, type Refusal } from './systemd.ts';
-import { shellQuote } from './unit-name.ts';
 
 export interface WhyDown<Code = DownCode> {
   readonly code: Code;

@@ -118,6 +118,7 @@ const serviceFields = {
   /** The result of the last run, such as `success`, `exit-code`, `signal`, `timeout` or `exec-condition`. */
   result: text('Result'),
   remainAfterExit: flag('RemainAfterExit'),
+  user: text('User'),
   restarts: count('NRestarts'),
   mainPid: count('MainPID'),
   /**

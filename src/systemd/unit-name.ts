@@ -77,14 +77,6 @@ function nameFromPath(path: string, type: UnitType): string | undefined {
   return name.length <= longest ? name : undefined;
 }
 
-/**
- * Quotes a name for a command that somebody will type. Without quotes, a shell would remove the backslash of
- * `srv-my\x2ddata.mount`.
- */
-export function shellQuote(name: string): string {
-  return /^[\w@.:/-]+$/.test(name) ? name : `'${name.replaceAll("'", String.raw`'\''`)}'`;
-}
-
 /** Returns the D-Bus object path of a unit, as sd_bus_path_encode() makes it. */
 export function unitPath(name: string): string {
   return `/org/freedesktop/systemd1/unit/${name.replace(/^\d|[^A-Za-z0-9]/gu, character => inHex(character, '_'))}`;

@@ -107,7 +107,7 @@ const ownLoadsDelay = 50;
  * How many milliseconds after a JobRemoved signal muster reads the unit again. Most jobs need no such read, because
  * systemd has reported the unit's new state by then.
  */
-const endedJobDelay = 50;
+export const endedJobDelay = 50;
 const changedRule = `${signalsOf.properties},arg0='${interfaces.unit}'`;
 const loadedRule = `${signalsOf.manager},member='UnitNew'`;
 

@@ -43,7 +43,7 @@ function codesOfChecks(): string[] {
 
 test('every code has a case', () => {
   const seen = new Set(cases.flatMap(({ found }) => found.map(line => line.split(' ')[0])));
-  const ofOwnTests = ['risky-guess', 'file-ignored', 'needed-by-daemon'];
+  const ofOwnTests = ['risky-guess', 'file-ignored', 'needed-by-daemon', 'command-untrusted', 'corosync-enabled'];
   expect(codesOfChecks().filter(code => !seen.has(code) && !ofOwnTests.includes(code))).toEqual([]);
 });
 

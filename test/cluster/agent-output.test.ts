@@ -5,7 +5,7 @@ import { createVirtualHost } from '../harnesses/simulation/host.ts';
 
 async function reasonWith(stdout: string, besides = failures('app_start_0', ['n1'], '')): Promise<string | undefined> {
   const host = createVirtualHost();
-  host.commands.answer(agentLogCommand, { stdout });
+  host.commands.answer([...agentLogCommand, '_UID=0'], { stdout });
   const view = viewOf({ shown: stopped('app', '', 'stonith:fence_lab'), besides });
   return (await askAgentOutput(view.failures, { view, node: 'n1' }, host, new AbortController().signal))[0]?.reason;
 }

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { codeGroups } from '../../src/cli/explain.ts';
-import { hasOnlyCrmsh, inBothTools, inOwnTool } from '../../src/cluster/remedies.ts';
+import { hasOnlyCrmsh, inBothTools, forThisNode } from '../../src/cluster/remedies.ts';
 import { conditionOf } from '../../src/kinds/spec.ts';
 import type { Explanation } from '../kinds/support/explain.ts';
 import { createWorld, polling } from '../kinds/support/world.ts';
@@ -10,6 +10,7 @@ import { onlyCrmsh } from '../support/only-crmsh.ts';
 
 const withPrograms = (...programs: readonly string[]) => ({
   type: (path: string) => Promise.resolve(programs.includes(path) ? ('file' as const) : undefined),
+  read: () => Promise.resolve('abc\n'),
 });
 const crmsh = withPrograms('/usr/sbin/crm');
 const ofPcs =
@@ -25,7 +26,7 @@ describe('the tool that a text names', () => {
     ['both', ['/usr/sbin/crm', '/usr/sbin/pcs'], 'end it: pcs node unstandby n1'],
     ['neither', [], 'end it: pcs node unstandby n1'],
   ])('on a node with %s', async (_, programs, text) => {
-    expect(await inOwnTool('end it: pcs node unstandby n1', withPrograms(...programs))).toBe(text);
+    expect(await forThisNode('end it: pcs node unstandby n1', withPrograms(...programs))).toBe(text);
   });
 
   test('where the disk cannot say: pcs', async () => {
@@ -46,7 +47,7 @@ describe('no text of the product', () => {
 
   test('names a command of pcs for which none of crmsh is known', async () => {
     const told = await Promise.all(
-      texts.map(async ({ place, text }) => ({ place, text: await inOwnTool(text.replaceAll(pcsAlone, ''), crmsh) })),
+      texts.map(async ({ place, text }) => ({ place, text: await forThisNode(text.replaceAll(pcsAlone, ''), crmsh) })),
     );
     expect(told.filter(({ text }) => ofPcs.test(text))).toEqual([]);
   });
@@ -81,4 +82,16 @@ test('no hint of a prerequisite names pcs where only crmsh is', async () => {
     expect(hint).toMatch(ofCrmsh);
     expect(hint).not.toMatch(ofPcs);
   }
+});
+
+test.each([
+  [['/var/log/messages'], 'why: journalctl --list-boots; journalctl -b -1 -e; then'],
+  [['/run/log/journal/abc/system.journal'], 'why: ls -lt /var/log; then'],
+  [
+    ['/run/log/journal/abc/system.journal', '/var/log/messages', '/var/log/cluster/corosync.log'],
+    'why: less +G /var/log/messages /var/log/cluster/corosync.log; then',
+  ],
+])('a node with %j gets %s', async (paths, advice) => {
+  const text = 'why: journalctl --list-boots; journalctl -b -1 -e; then';
+  expect(await forThisNode(text, withPrograms(...paths))).toBe(advice);
 });

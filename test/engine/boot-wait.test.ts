@@ -37,6 +37,14 @@ describe('the boot ends', () => {
     expect(await timesOf(await lateBy(200_000, { file: waitsForData(more) }))).toEqual([time, 200_300]);
   });
 
+  test.each([20_000, 200_000])('as usual with the signals of systemd 239, if the data is %i ms late', async late => {
+    const one = await lateBy(late);
+    one.world.systemd.sendOnlySignalsOf239();
+    const [ended = 0, started = 0] = await timesOf(one);
+    expect(ended - Math.min(late, 90_000)).toBeLessThan(1000);
+    expect(started - late).toBeLessThan(1000);
+  });
+
   test('90s after the last other job ahead of the daemons', async () => {
     const slow: VirtualUnit = { name: 'slow.service', before: [corosync], starts: [{ takes: 20_250 }] };
     expect(await timesOf(await lateBy(200_000, { enabled: [slow] }))).toEqual([110_000, 200_300]);

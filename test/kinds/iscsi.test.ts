@@ -70,6 +70,16 @@ describe('its action', () => {
     expect(world.commands.calls).toEqual([loginCommand.join(' ')]);
   });
 
+  it.each(['any', sanTarget])('logs in to %s if its record says onboot, and tells why that failed', async iscsi => {
+    const { world, act, look } = setUp(iscsi);
+    await world.files.remove('/etc/iscsi/nodes');
+    world.files.put(`/var/lib/iscsi/nodes/${sanTarget}/10.9.0.1,3260`, { text: 'node.startup = onboot\n' });
+    world.commands.answer(loginCommand, { exitCode: 21 });
+    world.commands.answer(['iscsiadm', '--mode', 'node', '--loginall=onboot'], reported('8 - connection timed out'));
+    await act();
+    expect((await look()).reason).toMatch(/: connection timed out$/);
+  });
+
   it('neither waits for a slow iscsiadm nor kills it, and piles up no scans', async () => {
     const { world, act } = setUp('any', {});
     for (const command of [loginCommand, scanCommand]) world.commands.answer(command, { takes: 120_000 });

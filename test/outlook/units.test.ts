@@ -24,7 +24,7 @@ it.each<[string, string, Setup]>([
   ['wanted by a device', 'starts', { units: { 'dev-sda.device': { wants: enabled }, ...db({}).units } }],
   [
     'wanted only by corosync',
-    'unknown',
+    'starts',
     { enabled: ['corosync.service'], units: { 'corosync.service': { wants: enabled }, ...db({}).units } },
   ],
   [

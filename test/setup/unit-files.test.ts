@@ -22,6 +22,12 @@ test.each([
   ['it is a timer', { rest: ', because it is a timer', isNotable: true }],
 ])('a step with the reason %j is pointed out only if it has one', (reason, change) => {
   const unused = () => Promise.reject(new Error('not expected here'));
-  const unitFiles: UnitFiles = { stateOf: unused, enable: unused, disable: unused };
+  const unitFiles: UnitFiles = {
+    stateOf: unused,
+    pulledInBy: unused,
+    isPulledIn: unused,
+    enable: unused,
+    disable: unused,
+  };
   expect(unitStep('disable', 'a.timer', unitFiles, reason).change).toMatchObject(change);
 });

@@ -49,6 +49,7 @@ export function plainService(changes: Partial<ServiceDetails> = {}): ServiceDeta
     result: 'success',
     type: 'simple',
     remainAfterExit: false,
+    user: '',
     restart: 'no',
     restarts: 0,
     mainPid: 0,

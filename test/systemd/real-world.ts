@@ -1,9 +1,14 @@
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sessionBus } from 'dbus-next';
 import { connectSystemd } from '../../src/systemd/dbus-systemd.ts';
 import { defaultSuite, type Suite } from '../harnesses/lab/debian-tree.ts';
 import { PrivateManager } from '../tiers/systemd/support/private-manager.ts';
+import { serveAs239 } from './bus-of-239.ts';
 import { openSlowBus } from './slow-bus.ts';
 import { unitFile } from './unit-file.ts';
 import type { World } from './world.ts';
@@ -28,13 +33,21 @@ ExecStart=/usr/bin/dbus-broker-launch --scope user --config-file=/base/bus.conf
     '[Unit]\nDefaultDependencies=no\n[Service]\nExecStart=/bin/cat\nStandardInput=socket\nStandardOutput=null\n',
 };
 
+async function relayTo(address: string): Promise<{ address: string; close: () => void }> {
+  const path = join(tmpdir(), `bus-of-239-${randomUUID()}`);
+  const server = serveAs239(address.replace(/^unix:path=/, '')).listen(path);
+  await once(server, 'listening');
+  return { address: `unix:path=${path}`, close: () => server.close() };
+}
+
 /** A private `systemd --user` of a Debian release, and muster's connection to it. */
 export async function openRealWorld(
   suite: Suite = defaultSuite,
-  bus: 'dbus-daemon' | 'dbus-broker' = 'dbus-daemon',
+  bus: 'dbus-daemon' | 'dbus-broker' | 'as of systemd 239' = 'dbus-daemon',
 ): Promise<RealWorld> {
   const manager = await PrivateManager.start({ suite, units: bus === 'dbus-broker' ? dbusBroker : {} });
-  const systemd = connectSystemd({ bus: 'user', address: manager.busAddress });
+  const relay = bus === 'as of systemd 239' ? await relayTo(manager.busAddress) : undefined;
+  const systemd = connectSystemd({ bus: 'user', address: relay?.address ?? manager.busAddress });
   // systemd 254 aborts when a process that it cannot see, as this one outside of its pid namespace, asks for a reload.
   if (suite === 'bookworm-backports') systemd.reload = () => manager.daemonReload();
   const owners = new Map<string, ReturnType<typeof sessionBus>>();
@@ -110,6 +123,7 @@ export async function openRealWorld(
     async close() {
       for (const connection of owners.values()) connection.disconnect();
       systemd.close();
+      relay?.close();
       await manager.stop();
     },
   };

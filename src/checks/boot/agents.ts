@@ -2,8 +2,8 @@
 import { cibPath, type Resource } from '../../cluster/cib.ts';
 import { askCrmMon, askNodeName } from '../../cluster/crm-mon.ts';
 import { askLiveCib } from '../../cluster/live-cib.ts';
+import { shellQuote } from '../../lib/shell.ts';
 import { askOwner } from '../../outlook/owners.ts';
-import { shellQuote } from '../../systemd/unit-name.ts';
 import { clusterProvides } from '../cluster-provides.ts';
 import { isInStandby } from '../cluster/resources/cluster-wide.ts';
 import { sceneOf, type Scene } from '../cluster/resources/scene.ts';

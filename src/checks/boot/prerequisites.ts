@@ -8,6 +8,7 @@ import type { PartSpec } from '../../kinds/condition.ts';
 import { conditionOf, kindOf, leavesOf, partsOf, type ConditionSpec } from '../../kinds/spec.ts';
 import { timedOut, within } from '../../lib/async.ts';
 import { formatDuration } from '../../lib/duration.ts';
+import { shellQuote } from '../../lib/shell.ts';
 import { messageOf } from '../../lib/text.ts';
 import { lost, notKnown, orRemove, type Outlook, type RunningNode } from '../../outlook/outlook.ts';
 import { collect, type FindingCheck, type NodeFacts } from '../node-facts.ts';
@@ -93,7 +94,7 @@ async function outlookOf({ spec, polling }: Prerequisite, node: RunningNode): Pr
     // If the prerequisite is unmet although the cluster runs, muster predicts a failed boot. If the cluster is down,
     // muster cannot tell, because the prerequisite may just be late, or this may be an image build without storage.
     if (status === 'unknown' || !node.isClusterUp || outlook.ifUnmetNow === 'doubtful') return notKnown(reason);
-    const remedy = orRemove(hint ?? `repair that, and check it: muster check ${node.name}`, node);
+    const remedy = orRemove(hint ?? `repair that, and check it: muster check ${shellQuote(node.name)}`, node);
     return lost('unmet-now', `${reason}, although the cluster runs`, remedy);
   }
 

@@ -2,10 +2,11 @@
 import { dirname, resolve } from 'node:path';
 import type { Resource } from '../../cluster/cib.ts';
 import { deviceOf, fstabPath, isNoauto } from '../../cluster/fstab.ts';
+import { shellQuote } from '../../lib/shell.ts';
 import { fstabOf } from '../../outlook/mounts.ts';
 import { askOwner } from '../../outlook/owners.ts';
 import { runsAtBoot } from '../../outlook/units.ts';
-import { shellQuote, simplifyPath } from '../../systemd/unit-name.ts';
+import { simplifyPath } from '../../systemd/unit-name.ts';
 import { clusterProvides, isBelow, readDrbd } from '../cluster-provides.ts';
 import { collect, type NodeFacts } from '../node-facts.ts';
 import { alarm, type Result } from '../result.ts';

@@ -1,4 +1,5 @@
 /** Checks whether anything would start the services at the next boot, and whether it would be allowed to. */
+import { enableCluster } from '../../cluster/remedies.ts';
 import { behindTheCluster, lastOfTheCluster } from '../../cluster/units.ts';
 import type { Config } from '../../config/config.ts';
 import { guardUnit } from '../../engine/guard.ts';
@@ -22,7 +23,7 @@ export async function checkStarter(node: BootNode): Promise<Result[]> {
   const { unitFileState, loadState } = await node.unit(bootUnit);
   if (unitFileState === 'enabled' && loadState === 'loaded') {
     if (!(await isClusterDisabled(node.config, { files: node.files, systemd: node }))) return [];
-    return nobody('the cluster is disabled on this node', 'systemctl enable pacemaker corosync');
+    return nobody('the cluster is disabled on this node', enableCluster);
   }
   if (await startsAtBoot(node.lastDaemon, node)) return [withoutMuster];
   return nobody(`neither ${bootUnit} nor ${node.lastDaemon} is enabled`, 'muster install');

@@ -1,8 +1,8 @@
 /** Lets systemd build the jobs of a boot from the units on the disk. */
+import { shellQuote } from '../../lib/shell.ts';
 import { lastChangeOf } from '../../outlook/changes.ts';
 import { unitFolder } from '../../outlook/outlook.ts';
 import { askOwner, firstLineOf, withEmptyRun } from '../../outlook/owners.ts';
-import { shellQuote } from '../../systemd/unit-name.ts';
 import { alarm, isFinding, type Result } from '../result.ts';
 import { unitsForThisNode } from './agents.ts';
 import type { BootNode } from './boot-node.ts';
@@ -15,7 +15,7 @@ const script =
 export async function checkTransaction(node: BootNode): Promise<Result[]> {
   const [units] = await Promise.all([unitsForThisNode(node), lastChangeOf(unitFolder, node.files)]);
   const result = await askOwner(withEmptyRun(script, 'default.target', ...units.map(({ name }) => name)), node);
-  if (/^Failed to (initialize|start up) manager/m.test(result.stderr)) throw new Error(firstLineOf(result));
+  if (/^Failed to (initialize|start( up)?) manager/m.test(result.stderr)) throw new Error(firstLineOf(result));
 
   const lines = result.stderr.split('\n');
   const cycles = result.stderr.split(/(?=Found ordering cycle)/).flatMap(text => judgeCycle(text.split('\n'), units));

@@ -1,9 +1,9 @@
 /** Checks that the programs, files, users and other units are there that the needed units name. */
+import { shellQuote } from '../../lib/shell.ts';
 import { wallTimeOf } from '../../outlook/changes.ts';
 import { askOwner } from '../../outlook/owners.ts';
 import { pathOutlook } from '../../outlook/paths.ts';
 import { isUp } from '../../systemd/systemd.ts';
-import { shellQuote } from '../../systemd/unit-name.ts';
 import { settingsIn, valuesOf } from '../../systemd/unit-text.ts';
 import { collect } from '../node-facts.ts';
 import { alarm, type Result } from '../result.ts';

@@ -9,6 +9,7 @@ import { renewQuorumDevice } from '../../cluster/remedies.ts';
 import { pacemakerRemote, qdevice } from '../../cluster/units.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isLoopback } from '../../lib/ip-address.ts';
+import { shellQuote } from '../../lib/shell.ts';
 import type { Obstacle } from '../../messages/findings.ts';
 import type { Ports } from '../../ports.ts';
 import { deviceConnection } from '../../services/qdevice.ts';
@@ -87,7 +88,7 @@ export async function unconnectedRemote({ systemd, files, clock }: Ports): Promi
   // The remedy must name the cluster resource that connects to this remote node. That has the node's name, which is
   // usually the short host name.
   const [name = 'NODE'] = /^[\w-]+/.exec((await files.read('/proc/sys/kernel/hostname')) ?? '') ?? [];
-  const command = `pcs resource cleanup ${name}`;
+  const command = `pcs resource cleanup ${shellQuote(name)}`;
   const message =
     'no cluster node is connected to pacemaker_remote, so this node runs no resources. The cluster may have given it up after a failure';
   const remedy = `on a cluster node, see why: muster status; and let it connect again: ${command}`;

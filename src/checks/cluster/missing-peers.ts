@@ -5,13 +5,13 @@ import { corosync } from '../../cluster/units.ts';
 import { probe } from '../../kinds/peers.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isLoopback } from '../../lib/ip-address.ts';
+import { shellQuote } from '../../lib/shell.ts';
 import { count, joinNames } from '../../lib/text.ts';
 import type { Obstacle, WarningCode } from '../../messages/findings.ts';
 import type { Ports } from '../../ports.ts';
 import { quorumLook, waitsForAll } from '../../services/corosync.ts';
 import { quorumAfterLeaving, type QuorumAfter } from '../../services/quorum-after.ts';
 import { isRingPortClosed } from '../../services/peer-corosync.ts';
-import { shellQuote } from '../../systemd/unit-name.ts';
 import { diagnose } from '../../diagnose/diagnosis.ts';
 import { droppedByDevice, onSampleFile } from './lone-node.ts';
 

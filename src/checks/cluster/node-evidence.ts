@@ -1,4 +1,5 @@
 /** Finds what this node knows beside a problem, without knowing any agent: its failed units and its earlier crashes. */
+import { forThisNode, seeLastBoot } from '../../cluster/remedies.ts';
 import type { Config } from '../../config/config.ts';
 import { countCrashes } from '../../engine/guard.ts';
 import { joinNames, mostNamed } from '../../lib/text.ts';
@@ -15,7 +16,11 @@ export async function otherFailedUnits(
 }
 
 /** Describes a row of crashes. One alone is no row. */
-export function describeCrashes(crashes: number, most: number | undefined): Finding | undefined {
+export function describeCrashes(
+  crashes: number,
+  most: number | undefined,
+  lastBoot = seeLastBoot,
+): Finding | undefined {
   if (crashes < 2) return undefined;
   const message = `this node has crashed, was fenced or lost power ${crashes} times in a row`;
   const limit =
@@ -26,7 +31,7 @@ export function describeCrashes(crashes: number, most: number | undefined): Find
     code: 'crashes-in-a-row',
     severity: 'warning',
     message,
-    remedy: `to find out why: journalctl -b -1 -e; ${limit}`,
+    remedy: `to find out why: ${lastBoot}; ${limit}`,
   };
 }
 
@@ -36,7 +41,11 @@ export async function findEvidence(
   hasProblem: boolean,
   ports: Ports,
 ): Promise<Finding[]> {
-  const crashes = describeCrashes(await countCrashes(ports.files), rejoin.maxUncleanBoots);
+  const crashes = describeCrashes(
+    await countCrashes(ports.files),
+    rejoin.maxUncleanBoots,
+    await forThisNode(seeLastBoot, ports.files),
+  );
   const found = crashes ? [crashes] : [];
   const failed = hasProblem
     ? await otherFailedUnits(

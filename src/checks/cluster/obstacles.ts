@@ -2,6 +2,7 @@
 import { cibPath } from '../../cluster/cib.ts';
 import { askCrmMon, askNodeName, type CrmView } from '../../cluster/crm-mon.ts';
 import type { Running } from '../../cluster/evidence.ts';
+import { fromOwnUsers } from '../../cluster/log-users.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../../cluster/units.ts';
 import { fullDisk, saveCib } from '../node/space.ts';
 import { timedOut, within } from '../../lib/async.ts';
@@ -64,7 +65,8 @@ export async function examineCluster(running: Running, ports: Ports, signal: Abo
  */
 async function unsavedCib({ commands, files }: Ports, signal: AbortSignal): Promise<Obstacle | undefined> {
   const ask = async (...argv: string[]) => (await commands.run(argv, { timeout, signal })).stdout;
-  const log = await ask('journalctl', '-b', '-t', 'pacemaker-based', '-p', 'err', '--output=cat', '--lines=1000');
+  const errors = ['-b', '-t', 'pacemaker-based', '-p', 'err', ...(await fromOwnUsers(pacemaker, files))];
+  const log = await ask('journalctl', '--output=cat', '--lines=1000', ...errors);
   if (!/Disabling (?:CIB )?disk writes/.test(log)) return undefined;
 
   const epochOf = (cib = '') => Number(/\sepoch="(\d+)"/.exec(cib)?.[1] ?? 0);

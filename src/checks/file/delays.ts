@@ -9,9 +9,9 @@ import { behindTheGate, servicesBehindTheCluster } from '../../config/behind-the
 import { planRun, waitsInFront, type UnitTimeouts } from '../../config/plan.ts';
 import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
 import { formatDuration, parseDuration, writeDuration, type Milliseconds } from '../../lib/duration.ts';
+import { shellQuote } from '../../lib/shell.ts';
 import { joinNames, mostNamed, shortList } from '../../lib/text.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { shellQuote } from '../../systemd/unit-name.ts';
 import { collect, type NodeFacts } from '../node-facts.ts';
 
 /**

@@ -1,11 +1,11 @@
 /** Finds files in /etc/muster that somebody has probably written for muster, but that muster does not read. */
 import { dirname } from 'node:path';
 import { defaultFile, dropInFolder, isDropIn } from '../../config/load-config.ts';
+import { shellQuote } from '../../lib/shell.ts';
 import { printable } from '../../lib/terminal-text.ts';
 import { mostNamed } from '../../lib/text.ts';
 import type { Finding } from '../../messages/findings.ts';
 import type { Files } from '../../ports.ts';
-import { shellQuote } from '../../systemd/unit-name.ts';
 import type { NodeFacts } from '../node-facts.ts';
 
 /**

@@ -3,6 +3,7 @@ import { sbdDisksOf } from '../../cluster/sbd.ts';
 import { clusterDaemons, sbds } from '../../cluster/units.ts';
 import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
 import { leavesOf } from '../../kinds/spec.ts';
+import { shellQuote } from '../../lib/shell.ts';
 import type { Finding } from '../../messages/findings.ts';
 import { daemonSettings } from '../../systemd/environment-file.ts';
 import { isUp } from '../../systemd/systemd.ts';
@@ -41,7 +42,7 @@ function neededBy(prerequisite: string, reason: string): Finding {
     code: 'needed-by-daemon',
     severity: 'note',
     message,
-    remedy: `if it does not come: muster check ${prerequisite}`,
+    remedy: `if it does not come: muster check ${shellQuote(prerequisite)}`,
     prerequisite,
   };
 }

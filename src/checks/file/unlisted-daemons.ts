@@ -1,6 +1,7 @@
 /** Finds enabled cluster daemons that `services` leaves out. */
 import { corosync, pacemaker, pacemakerRemote } from '../../cluster/units.ts';
 import { enabledButUnlisted } from '../../gate/enabled.ts';
+import { shellLine } from '../../lib/shell.ts';
 import { joinNames } from '../../lib/text.ts';
 import type { NodeFacts } from '../node-facts.ts';
 import type { Judged } from '../result.ts';
@@ -13,7 +14,7 @@ export async function checkUnlistedDaemons(node: NodeFacts): Promise<Judged[]> {
   const names = joinNames(unlisted);
   const [is, it] = unlisted.length === 1 ? ['is', 'it'] : ['are', 'them'];
   const message = `${names} ${is} enabled, but \`services\` leaves ${it} out, so muster neither verifies nor stops ${it}`;
-  const disable = `if this node must not run ${it}: systemctl disable ${unlisted.join(' ')}`;
+  const disable = `if this node must not run ${it}: systemctl disable ${shellLine(unlisted)}`;
   const add = `add ${it} to \`services\`; a unit that the cluster must wait for belongs under \`prerequisites\``;
   const remedy = mixesRoles([...node.services, ...unlisted])
     ? `a node is either a cluster node or a remote node; ${disable}`

@@ -1,11 +1,12 @@
 /** Checks which units start the cluster at boot, and which could start it without muster. */
 import { earlierStartsTarget, isClusterDisabled } from '../../gate/enabled.ts';
 import { bootUnit, gateUnit } from '../../gate/units.ts';
+import { enableCluster, hasOnlyCrmsh } from '../../cluster/remedies.ts';
 import { clusterDaemons, corosync, managerOf, pacemaker } from '../../cluster/units.ts';
 import { walk, type Ways } from '../../lib/graph.ts';
+import { shellQuote } from '../../lib/shell.ts';
 import type { Finding } from '../../messages/findings.ts';
 import { startersOf } from '../../systemd/systemd.ts';
-import { shellQuote } from '../../systemd/unit-name.ts';
 import { collect, waysFrom, type NodeFacts } from '../node-facts.ts';
 
 /**
@@ -102,7 +103,7 @@ function checkTriggers(ways: Ways, node: NodeFacts): Promise<Finding[]> {
     if (way.length > 2) return [{ code: 'autostart', severity: 'warning', message, remedy: toOrderOnly(way) }];
 
     const isEnabled = (await node.unit(unit)).unitFileState === 'enabled';
-    const byLink = `find the link and remove it: ls /{etc,run,usr/lib}/systemd/system/*.target.*/${unit}`;
+    const byLink = `find the link and remove it: ls /{etc,run,usr/lib}/systemd/system/*.target.*/${shellQuote(unit)}`;
     return [
       { code: 'autostart', severity: 'error', message, remedy: isEnabled ? 'disable it: muster install' : byLink },
     ];
@@ -134,6 +135,15 @@ function toOrderOnly([daemon = '', unit = '']: readonly string[]): string {
   return `if that must not happen, remove the dependency of ${unit} on ${daemon}, and keep only its order: systemctl edit --full ${shellQuote(unit)}`;
 }
 
+/** crmsh enables and disables only pacemaker. muster 0.3.0 enabled corosync too, and did not record that. */
+export async function checkCorosyncLink({ services, files, unit }: NodeFacts): Promise<Finding[]> {
+  if (!services.includes(pacemaker) || !(await hasOnlyCrmsh(files))) return [];
+  if ((await unit(corosync)).unitFileState !== 'enabled') return [];
+  const message = `${corosync} is enabled, but crmsh disables a cluster by disabling only pacemaker. Without muster, corosync would then boot alone, and its peers may fence this node`;
+  const remedy = 'leave its start to pacemaker, which requires it: systemctl disable corosync';
+  return [{ code: 'corosync-enabled', severity: 'warning', message, remedy }];
+}
+
 async function checkMuster(node: NodeFacts): Promise<Finding[]> {
   const { unitFileState, loadState, loadError } = await node.unit(bootUnit);
   const finding = (severity: Finding['severity'], message: string, remedy: string): Finding[] => [
@@ -160,7 +170,7 @@ async function checkMuster(node: NodeFacts): Promise<Finding[]> {
 
   if (await isClusterDisabled(node.config, { files: node.files, systemd: node })) {
     const message = 'the cluster is disabled on this node, so nothing starts it at boot';
-    return finding('note', message, 'to start it at boot: systemctl enable pacemaker corosync');
+    return finding('note', message, `to start it at boot: ${enableCluster}`);
   }
 
   if (!isOfEarlierMuster) return [];

@@ -7,6 +7,7 @@ import { behindTheGate } from '../../config/behind-the-gate.ts';
 import type { Config } from '../../config/config.ts';
 import { planRun } from '../../config/plan.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
+import { shellQuote } from '../../lib/shell.ts';
 import type { Finding } from '../../messages/findings.ts';
 import { daemonSettings } from '../../systemd/environment-file.ts';
 import type { UnitFacts } from '../../systemd/systemd.ts';
@@ -63,7 +64,10 @@ function lateJoinFindings(config: Config, cib: Cib): Finding[] {
     followPeers || isAnyRequired || awaited.length === 0 ? '' : '; or set `stack: { followPeers: true }`';
 
   const message = `this node may join late, because ${reason}. If all nodes boot together, the quorate ones fence every node they have not seen ${formatDuration(deadTime)} (dc-deadtime) after their own start`;
-  const remedy = `with the cluster stopped, ${addWaitForAll}; or set dc-deadtime to the longest wait you expect: crm_attribute --name dc-deadtime --update TIME${orShorter}${orFollow}`;
+  const remedy =
+    `with the cluster stopped, ${addWaitForAll}; or set dc-deadtime to the longest wait you expect: crm_attribute --name dc-deadtime --update TIME` +
+    orShorter +
+    orFollow;
   return [{ code: 'dc-deadtime', severity: 'warning', message, remedy }];
 }
 
@@ -134,7 +138,7 @@ export async function checkSbdQuorum(node: NodeFacts): Promise<Finding[]> {
   const options = (await node.cib())?.options;
   const name = ['fencing-watchdog-timeout', 'stonith-watchdog-timeout'].find(each => options?.has(each)) ?? '';
   const isShort = (pacemakerTime(options?.get(name) ?? '') || Infinity) < 2 * enough * 1000;
-  const raiseFirst = isShort ? `first run: crm_attribute --name ${name} --update ${2 * enough}; then ` : '';
+  const raiseFirst = isShort ? `first run: crm_attribute --name ${shellQuote(name)} --update ${2 * enough}; then ` : '';
 
   const message = `sbd does not trust the quorum device, because its sync_timeout in corosync.conf (${formatDuration(deviceTimeout)}) is longer than SBD_WATCHDOG_TIMEOUT in ${file} (${formatDuration(watchdog)}). This node may notice a lost quorum only after its peers consider it reset`;
   const remedy = `${raiseFirst}set SBD_WATCHDOG_TIMEOUT=${enough} in ${file} on all nodes`;

@@ -2,10 +2,10 @@
 import * as z from 'zod/mini';
 import { clusterNodes, differingKeys, nodeNamed, usualConf } from '../../cluster/corosync-conf.ts';
 import { hasOnlyCrmsh } from '../../cluster/remedies.ts';
+import { shellQuote } from '../../lib/shell.ts';
 import { shortList } from '../../lib/text.ts';
 import type { Finding } from '../../messages/findings.ts';
 import type { Commands } from '../../ports.ts';
-import { shellQuote } from '../../systemd/unit-name.ts';
 import type { NodeFacts } from '../node-facts.ts';
 
 /** This file holds the keys from `pcs host auth`, which let pcs ask other nodes. Only root can read it. */

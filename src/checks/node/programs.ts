@@ -3,10 +3,8 @@ import { installHints } from '../../cluster/remedies.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../../cluster/units.ts';
 import { leavesOf, type ConditionSpec } from '../../kinds/spec.ts';
 import type { Finding } from '../../messages/findings.ts';
-import type { Commands } from '../../ports.ts';
+import { searchPath, type Commands } from '../../ports.ts';
 import type { NodeFacts } from '../node-facts.ts';
-
-const folders = ['/usr/sbin', '/usr/bin', '/usr/local/sbin', '/usr/local/bin', '/sbin', '/bin'];
 
 /** Checks that the programs exist that muster runs itself, and those that a `command:` names by an absolute path. */
 export async function checkPrograms({ config, services, files }: NodeFacts): Promise<Finding[]> {
@@ -33,7 +31,7 @@ export async function checkPrograms({ config, services, files }: NodeFacts): Pro
 
   const own = needs.map(async ([isNeeded, program, purpose, hint]): Promise<Finding[]> => {
     if (!isNeeded) return [];
-    if ((await Promise.all(folders.map(folder => files.type(`${folder}/${program}`)))).includes('file')) return [];
+    if ((await Promise.all(searchPath.map(folder => files.type(`${folder}/${program}`)))).includes('file')) return [];
     const message = `${program} is not installed, so muster cannot ${purpose}`;
     return [{ code: 'program-missing', severity: 'error', message, remedy: installHints[hint] }];
   });

@@ -1,7 +1,7 @@
 import { corosync, pacemaker } from '../../cluster/units.ts';
+import { shellQuote } from '../../lib/shell.ts';
 import type { Obstacle } from '../../messages/findings.ts';
 import type { Files } from '../../ports.ts';
-import { shellQuote } from '../../systemd/unit-name.ts';
 
 /**
  * A file system with fewer free bytes than this counts as full, because a full one often still shows a few free blocks.
@@ -39,7 +39,7 @@ export async function fullDisk(units: readonly string[], files: Pick<Files, 'spa
   for (const { unit, folder, loss, then } of folders) {
     if (!units.includes(unit) || (await isFull(folder, files)) !== true) continue;
     const message = `the file system of ${folder} is full, so ${loss}`;
-    const remedy = `free some space or inodes: df --output=target,avail,iavail ${shellQuote(folder)}${then}`;
+    const remedy = `free some space or inodes: df --output=target,avail,iavail ${shellQuote(folder)}` + then;
     return [{ code: 'disk-full', severity: 'warning', effect: `${folder} is full`, blocks: false, message, remedy }];
   }
   return [];

@@ -1,5 +1,5 @@
 /** These causes explain why sbd, corosync-qdevice, dlm and pcsd fail, and how any other service can fail. */
-import { addListenAddress, addQuorumDevice, fixErrorIn, renewQuorumDevice } from '../../cluster/remedies.ts';
+import { addListenAddress, addQuorumDevice, findError, fixErrorIn, renewQuorumDevice } from '../../cluster/remedies.ts';
 import { foundFencingMessage } from '../../cluster/sbd.ts';
 import { pcsd, qdevice, sbds } from '../../cluster/units.ts';
 import { isUp } from '../../systemd/systemd.ts';
@@ -58,7 +58,7 @@ export const companionCauses = causes(withoutSbd, {
   },
   'sbd-failed': {
     message: 'sbd did not start',
-    remedy: fixErrorIn('{unit}'),
+    remedy: findError,
     find: inState(sbds, 'activeState', 'failed'),
   },
   'qdevice-not-configured': {

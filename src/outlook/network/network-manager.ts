@@ -1,5 +1,5 @@
 /** Finds the connection that NetworkManager would activate on an interface at the next boot. */
-import { shellQuote } from '../../systemd/unit-name.ts';
+import { shellQuote } from '../../lib/shell.ts';
 import { sectionsOf, valuesOf } from '../../systemd/unit-text.ts';
 import type { RunningNode } from '../outlook.ts';
 import { askOwner, firstLineOf } from '../owners.ts';

@@ -1,5 +1,6 @@
 /** Describes what a network manager would set up on one interface at the next boot. */
 import { canonicalAddress, networkAddress } from '../../lib/ip-address.ts';
+import { shellQuote } from '../../lib/shell.ts';
 
 export interface SavedSettings extends Addressing {
   /** The file or connection that holds these settings, worded for a message. */
@@ -42,7 +43,10 @@ export function staticAddressing(
 
 export function notStarted(manager: string, link: string): NetworkObstacle {
   const reason = `${manager} manages ${link}, but the boot does not start it`;
-  return { reason, remedy: `start it at boot: systemctl unmask ${manager} && systemctl enable ${manager}` };
+  return {
+    reason,
+    remedy: `start it at boot: systemctl unmask ${shellQuote(manager)} && systemctl enable ${shellQuote(manager)}`,
+  };
 }
 
 export interface SavedRoute {

@@ -1,5 +1,5 @@
 /** Follows a run at boot, and leaves a login message that tells administrators why this node is not in its cluster. */
-import { pointToMuster, removeLoginMessage, type PointerPorts } from '../../gate/pointers.ts';
+import { pointToMuster, removeLoginMessage, waitsFact, type PointerPorts } from '../../gate/pointers.ts';
 import { lastOfTheCluster } from '../../cluster/units.ts';
 import { restartStatus } from '../../engine/ending.ts';
 import type { EventSink, RunEvent } from '../../engine/event.ts';
@@ -18,7 +18,6 @@ export interface Absence {
  * sooner, and a quick boot saves the work of writing it.
  */
 const quietTime: Milliseconds = 3000;
-const waits = 'muster waits for its prerequisites before it starts the cluster on this node';
 
 export function followAbsence(units: readonly string[], ports: PointerPorts & { readonly clock: Clock }): Absence {
   const waiting = new AbortController();
@@ -31,7 +30,7 @@ export function followAbsence(units: readonly string[], ports: PointerPorts & { 
   const endWait = () => waiting.abort(new Error('the wait is over'));
 
   ports.clock.sleep(quietTime, waiting.signal).then(
-    () => point(waits),
+    () => point(waitsFact),
     () => undefined,
   );
 
@@ -55,7 +54,7 @@ export function followAbsence(units: readonly string[], ports: PointerPorts & { 
 }
 
 function factAfter({ outcome, exitCode }: Extract<RunEvent, { type: 'run-ended' }>): string | undefined {
-  if (exitCode === restartStatus) return waits;
+  if (exitCode === restartStatus) return waitsFact;
   if (outcome === 'held') return 'muster holds this node out of the cluster';
   if (outcome === 'failed' || outcome === 'broken') return 'muster could not start the cluster on this node';
   return undefined;

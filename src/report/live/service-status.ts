@@ -7,6 +7,7 @@ import type { EventSink } from '../../engine/event.ts';
 import { apply, initialState, type RunState } from '../../engine/state.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import type { Clock } from '../../ports.ts';
+import { logRemover } from '../private-logs.ts';
 import { prefixed, present, safeLine } from '../text/layout.ts';
 import { cut, widthOf } from '../text/wrap.ts';
 import { describeAttempt, obstacleWords, outcomeMeaning, stopMeaning } from '../phrases/outcome.ts';
@@ -130,7 +131,13 @@ const columns = 120;
  */
 export function statusLine(state: RunState, now: Milliseconds): string {
   // The status line is cut with `...` instead of a Unicode ellipsis, because a serial console may lack UTF-8.
-  return cut(safeLine(describe(state, now)), columns, { utf8: false });
+  return cut(safeLine(withoutLogs(describe(state, now), state)), columns, { utf8: false });
+}
+
+/** systemd shows the status line to every user. */
+function withoutLogs(text: string, { services }: RunState): string {
+  const logs = services.rows().flatMap(({ log, attempts }) => [log, ...attempts.map(attempt => attempt.log)]);
+  return logRemover(logs)(text);
 }
 
 function describe(state: RunState, now: Milliseconds): string {

@@ -33,7 +33,7 @@ test('takes the lines of one invocation, not those of the attempt before', async
   const commands = answering({ journalctl: { exitCode: 0, stdout: 'one\n\ntwo\n' } });
   expect(await lastLog(commands, { unit: 'corosync.service', id: 'abc', since }, running)).toEqual(['one', 'two']);
   expect(commands.calls.at(-1)).toBe(
-    'journalctl --quiet --no-pager --output=cat --lines=10 _SYSTEMD_INVOCATION_ID=abc + INVOCATION_ID=abc',
+    'journalctl --quiet --no-pager --output=cat --lines=10 _SYSTEMD_INVOCATION_ID=abc _UID=0 + INVOCATION_ID=abc _UID=0',
   );
 });
 
@@ -80,23 +80,26 @@ test.each([
   expect(clock.now()).toBe(took);
 });
 
+const withUsers = { read: () => Promise.resolve('hacluster:x:189:189::/:/bin/false\n') };
+
 test.each([
   ['its last start', {}, 90],
   ['the run began, if systemd has forgotten the unit', { inactiveExitAt: 0 }, 60],
   ['the run began, if the start was earlier', { inactiveExitAt: 1 }, 60],
   ['the run began, if systemd is about to restart it', { subState: 'auto-restart' }, 60],
   ['the run began, if systemd has restarted it', { service: plainService({ restarts: 5 }) }, 60],
-])('looks for stray lines of a unit since %s', (_, changed, second) => {
+])('looks for stray lines of a unit since %s', async (_, changed, second) => {
   const clock = { ...createVirtualClock(), now: () => 50_000, wallTime: () => new Date(100_000) };
   const sbd = { ...plainUnit('sbd.service'), inactiveExitAt: 40_000, service: plainService(), ...changed };
-  expect(strayLinesCommand(sbd, 60, clock).slice(-4).join(' ')).toBe(
-    `--since=@${second} _SYSTEMD_UNIT=sbd.service + SYSLOG_IDENTIFIER=sbd`,
+  expect((await strayLinesCommand(sbd, 60, { clock, files: withUsers })).slice(-6).join(' ')).toBe(
+    `--since=@${second} _SYSTEMD_UNIT=sbd.service _UID=0 + SYSLOG_IDENTIFIER=sbd _UID=0`,
   );
 });
 
-test('does not take the lines of `corosync -t` for those of a corosync that never ran', () => {
+test('does not take the lines of `corosync -t` for those of a corosync that never ran', async () => {
   const unit = { ...plainUnit('corosync.service'), service: plainService() };
-  expect(strayLinesCommand(unit, 60, createVirtualClock()).at(-1)).toBe('_SYSTEMD_UNIT=corosync.service');
+  const argv = await strayLinesCommand(unit, 60, { clock: createVirtualClock(), files: withUsers });
+  expect(argv.slice(-2)).toEqual(['_SYSTEMD_UNIT=corosync.service', '_UID=0']);
 });
 
 test('reads no second time where the journal cannot be read', async () => {
@@ -110,6 +113,7 @@ test('is of the last process and invocation of a unit', () => {
   expect(invocationOf(details, 'b')).toEqual({
     unit: 'corosync.service',
     id: 'abc',
+    user: '',
     bootId: 'b',
     pid: 71,
     hasFailed: false,
@@ -128,7 +132,9 @@ test('takes the lines of its process, too, of which the journal did not learn th
   const commands = answering({ journalctl: { exitCode: 0, stdout: 'one\n' } });
   const bootId = '3f1a9b52-6f6e-4c1d-9a55-000000000001';
   await lastLog(commands, { unit: 'corosync.service', id: 'abc', bootId, pid: 71 }, running);
-  expect(commands.calls.at(-1)).toMatch(/ INVOCATION_ID=abc \+ _PID=71 _BOOT_ID=3f1a9b526f6e4c1d9a55000000000001$/);
+  expect(commands.calls.at(-1)).toMatch(
+    / INVOCATION_ID=abc _UID=0 \+ _PID=71 _BOOT_ID=3f1a9b526f6e4c1d9a55000000000001 _UID=0$/,
+  );
 });
 
 test('adds the errors that pcsd wrote into a file only, of this run', async () => {

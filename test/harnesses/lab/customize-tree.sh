@@ -21,6 +21,19 @@ chmod 777 "$packages"
 (cd "$packages" && APT_CONFIG=$MMDEBSTRAP_APT_CONFIG apt-get --quiet --quiet download corosync pacemaker pacemaker-remote)
 chmod 755 "$packages"
 
+# The node that stands in for RHEL installs these. All other nodes have neither NetworkManager nor udev.
+mkdir -p "$packages/network-manager/partial"
+APT_CONFIG=$MMDEBSTRAP_APT_CONFIG apt-get --quiet --quiet --download-only -o Dir::Cache::Archives="$packages/network-manager" \
+  -o APT::Sandbox::User=root install network-manager
+
+# The coreutils in Rust take the place of GNU's, as in Ubuntu 26.04.
+for program in "$root"/usr/lib/cargo/bin/coreutils/*; do
+  replaced=$root/usr/bin/${program##*/}
+  if [ -e "$replaced" ] && grep -qxF "${replaced#"$root"}" "$root/var/lib/dpkg/info/coreutils.list"; then
+    ln -sf "${program#"$root"}" "$replaced"
+  fi
+done
+
 # Debian lets one have pacemaker or pacemaker-remote; a lab needs both, and no file of theirs has the same name.
 remote=$(mktemp -d)
 trap 'rm -rf "$remote"' EXIT

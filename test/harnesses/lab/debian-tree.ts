@@ -8,8 +8,11 @@ import { runChecked } from './run.ts';
 export const releases = ['bullseye', 'bookworm', 'bookworm-backports', 'trixie'] as const;
 export type Suite = (typeof releases)[number];
 
-/** `trixie-server` also has firewalls, network managers and a database. Only `npm run test:full` builds it. */
-export type Tree = Suite | 'trixie-server';
+/**
+ * Only `npm run test:full` builds these two. `trixie-server` also has firewalls, network managers and a database. `forky` is
+ * the next Debian, which changes daily.
+ */
+export type Tree = Suite | 'trixie-server' | 'forky';
 
 const named = process.env['MUSTER_SUITES'];
 

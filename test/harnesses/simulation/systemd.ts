@@ -10,6 +10,7 @@ import {
 import * as plain from '../../../src/rehearsal/virtual/systemd.ts';
 import type { Death, LiveUnit } from '../../../src/rehearsal/virtual/unit.ts';
 import { SystemdError, type JobRequest, type Refusal } from '../../../src/systemd/systemd.ts';
+import { endedJobDelay } from '../../../src/systemd/watch.ts';
 import { FullUnit, type VirtualUnit } from './unit.ts';
 
 export type VirtualRequest = plain.VirtualRequest;
@@ -27,6 +28,8 @@ export interface VirtualSystemd extends plain.VirtualSystemd {
   delaySignals(delay: Milliseconds): void;
   /** Of `start` and `stop`: the signals of a job may come before the answer that names it. */
   delayAnswers(delay: Milliseconds): void;
+  /** From now on, no signal tells that a unit has lost its job if its state stays the same. */
+  sendOnlySignalsOf239(): void;
 }
 
 export function createVirtualSystemd(clock: VirtualClock, units: readonly VirtualUnit[] = []): VirtualSystemd {
@@ -103,6 +106,7 @@ export function createVirtualSystemd(clock: VirtualClock, units: readonly Virtua
     },
     delaySignals: delay => void (bus.signalDelay = delay),
     delayAnswers: delay => void (bus.answerDelay = delay),
+    sendOnlySignalsOf239: () => void (manager.isOf239 = true),
   };
 }
 
@@ -128,6 +132,16 @@ type FullJob = VirtualJob & { readonly unit: FullUnit; cancelTimeout?: () => voi
 
 class FullManager extends VirtualManager {
   declare readonly units: Map<string, FullUnit>;
+  isOf239 = false;
+  readonly #signalled = new Map<LiveUnit, string>();
+
+  /** muster's client learns of such an end only from JobRemoved, and reads the unit a moment later. */
+  override changed(unit: LiveUnit): void {
+    const isSame = this.#signalled.get(unit) === unit.activeState;
+    this.#signalled.set(unit, unit.activeState);
+    if (this.isOf239 && isSame && unit.job === undefined) this.clock.schedule(endedJobDelay, () => super.changed(unit));
+    else super.changed(unit);
+  }
 
   override create(file: VirtualUnit): FullUnit {
     return new FullUnit(this, file);

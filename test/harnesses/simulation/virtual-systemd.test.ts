@@ -2,3 +2,4 @@ import { describeSystemd } from '../../systemd/contract.ts';
 import { openVirtualWorld } from './virtual-world.ts';
 
 describeSystemd('the virtual systemd', openVirtualWorld);
+describeSystemd('the virtual systemd with the signals of 239', () => openVirtualWorld({ isOf239: true }));

@@ -2,9 +2,10 @@ import { createVirtualClock } from './clock.ts';
 import { createVirtualSystemd } from './systemd.ts';
 import type { World } from '../../systemd/world.ts';
 
-export function openVirtualWorld(): Promise<World> {
+export function openVirtualWorld({ isOf239 = false } = {}): Promise<World> {
   const clock = createVirtualClock();
   const systemd = createVirtualSystemd(clock);
+  if (isOf239) systemd.sendOnlySignalsOf239();
   const now = (act: () => void) => () => {
     act();
     return Promise.resolve();

@@ -9,7 +9,8 @@ mkdir -p $work
 mount -t tmpfs tmpfs $work
 mkdir $work/{upper,work,root}
 root=$work/root
-mount -t overlay overlay -o "lowerdir=$tree,upperdir=$work/upper,workdir=$work/work" $root
+# Without xino, files seem to lie on another device than their folders, and setfiles skips them.
+mount -t overlay overlay -o "xino=on,lowerdir=$tree,upperdir=$work/upper,workdir=$work/work" $root
 cp -r --no-preserve=ownership "$here"/guest/. "$here/../lab/dummies/pcsd.pl" $root/
 rm -rf $root/images $root/usr/bin/qemu-system-* $root/boot/vmlinu*
 
@@ -36,4 +37,6 @@ done
 rm -f $root/etc/hostname $root/etc/resolv.conf
 touch $root/etc/{resolv.conf,fstab,.updated} $root/var/.updated
 tr -d - </proc/sys/kernel/random/uuid >$root/etc/machine-id
+# One scenario boots with SELinux, and an emulated processor would need long to label the files.
+chroot $root setfiles -F /etc/selinux/default/contexts/files/file_contexts /
 mke2fs -q -t ext4 -E lazy_itable_init=0 -d $root "$disk" 2G >/dev/null

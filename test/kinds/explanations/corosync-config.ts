@@ -15,7 +15,7 @@ export const whichFolders = [
 
 /** How the journal is asked what corosync said, at the beginning of virtual time. */
 export const journalOfCorosync = [
-  ...['journalctl', '--quiet', '--no-pager', '--output=cat', '--lines=10', '--identifier=corosync'],
+  ...['journalctl', '--quiet', '--no-pager', '--output=cat', '--lines=10', '--identifier=corosync', '_UID=0'],
   '--since=@1735689600',
 ];
 

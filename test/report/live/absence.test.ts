@@ -20,7 +20,7 @@ test('a boot that waits has a login message until its cluster runs', async () =>
   await one.world.host.clock.advance(2000);
   expect(login()).toBeUndefined();
   await one.world.host.clock.advance(2000);
-  expect(login()).toMatch(/^muster waits for its prerequisites .*\nTo see why: muster status\n$/);
+  expect(login()).toMatch(/^muster waits for its prerequisites .*\nTo see why: muster status\n.*: muster down\n$/);
   one.world.host.files.put('/srv/data');
   await run.end();
   expect(login()).toBeUndefined();

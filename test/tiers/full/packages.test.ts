@@ -106,6 +106,11 @@ describe('the packages', () => {
     expect(run('dpkg-deb', '--field', deb, 'Depends')).toContain(`libc6 (>= ${newest ?? 'none'})`);
   });
 
+  it('declare what the scripts of the .rpm call', () => {
+    const needs = run('rpm', '-qp', '--queryformat', '[%{REQUIREFLAGS:deptype} %{REQUIRENAME}\n]', rpm).split('\n');
+    expect(needs).toEqual(expect.arrayContaining(['post systemd', 'preun systemd', 'preun grep', 'postun coreutils']));
+  });
+
   it('bring no daemon of the cluster along, since it would go with muster', () => {
     expect(run('dpkg-deb', '--field', deb, 'Recommends')).toBe('iputils-ping\n');
     expect(run('rpm', '-qp', '--recommends', rpm)).toBe('iputils\n');

@@ -1,4 +1,4 @@
-import { contractSuites } from '../../harnesses/lab/debian-tree.ts';
+import { contractSuites, defaultSuite, isFull } from '../../harnesses/lab/debian-tree.ts';
 import { describeSystemd } from '../../systemd/contract.ts';
 import { openRealWorld } from '../../systemd/real-world.ts';
 
@@ -7,3 +7,6 @@ for (const suite of contractSuites) {
   if (suite === 'bookworm-backports')
     describeSystemd(`the systemd of ${suite} over dbus-broker`, () => openRealWorld(suite, 'dbus-broker'));
 }
+
+if (isFull)
+  describeSystemd('a systemd with the signals of 239', () => openRealWorld(defaultSuite, 'as of systemd 239'));

@@ -118,6 +118,19 @@ it('an array that opens its portals before it exports the target is used at once
   await expectStartSoonAfter(node, () => array.exportTarget());
 });
 
+it.each(['any', 'iqn.2004-01.com.example:san'])(
+  '`iscsi: %s` logs in to a late array whose records say onboot',
+  async target => {
+    await begin('muster', async () => {
+      await node.sh('iscsiadm -m node -o update -n node.startup -v onboot');
+      await node.write(configPath, `version: 1\nprerequisites: { san: { iscsi: "${target}" } }\n`);
+    });
+    await node.boot();
+    await untilMusterWaitsFor(node, 'san');
+    await expectStartSoonAfter(node, () => array.start([dataLun]));
+  },
+);
+
 it('LUNs that are mapped after the login are found, without a new session', async () => {
   await begin('muster');
   await array.openPortals();

@@ -2,8 +2,8 @@
 import { lacksFenceDevice } from '../../../cluster/cib.ts';
 import type { CrmNode } from '../../../cluster/crm-mon.ts';
 import { addFenceDevice, allowAllResources } from '../../../cluster/remedies.ts';
+import { shellQuote } from '../../../lib/shell.ts';
 import { joinNames, mostNamed } from '../../../lib/text.ts';
-import { shellQuote } from '../../../systemd/unit-name.ts';
 import type { Reason, Scene } from './scene.ts';
 
 export function clusterWideReason(scene: Scene): Reason | undefined {

@@ -1,6 +1,7 @@
 /** Gathers the facts from which muster judges the resources. It calls no cluster tool unless crm_mon shows a problem. */
 import { askAgentOutput } from '../../../cluster/agent-output.ts';
 import { askCrmMon, type CrmView, type FailCount } from '../../../cluster/crm-mon.ts';
+import type { LogPorts } from '../../../cluster/logs.ts';
 import type { Running } from '../../../cluster/evidence.ts';
 import { askLiveCib, isDcIdle } from '../../../cluster/live-cib.ts';
 import type { Obstacle } from '../../../messages/findings.ts';
@@ -20,7 +21,7 @@ export interface Examined {
   readonly dc?: string | undefined;
 }
 
-type ExaminePorts = Pick<Ports, 'commands' | 'clock'> & { readonly systemd: Pick<Ports['systemd'], 'list'> };
+type ExaminePorts = LogPorts & Pick<Ports, 'clock'> & { readonly systemd: Pick<Ports['systemd'], 'list'> };
 type Question = Pick<Running, 'node' | 'quotesLogs'> & { readonly view: CrmView };
 
 /** Rejects only on abort, or if systemd does not answer. */

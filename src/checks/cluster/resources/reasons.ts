@@ -2,8 +2,8 @@
 import { pacemakerFlag } from '../../../cluster/cib.ts';
 import type { Failure } from '../../../cluster/crm-mon.ts';
 import { redactFileText } from '../../../lib/redact.ts';
+import { shellQuote } from '../../../lib/shell.ts';
 import { joinNames, mostNamed, shortList } from '../../../lib/text.ts';
-import { shellQuote } from '../../../systemd/unit-name.ts';
 import { exclusionOf, type Exclusion } from './exclusions.ts';
 import { hasPromoted, isActiveOn, stuckOn, type WholeResource } from './resource-list.ts';
 import { factsOf, onPurpose, primariesOf, type Reason, type Scene } from './scene.ts';

@@ -1,9 +1,9 @@
 /** Finds what keeps this node, or a peer, from taking over resources that still run elsewhere. */
 import type { CrmNode, CrmView } from '../../../cluster/crm-mon.ts';
+import { shellQuote } from '../../../lib/shell.ts';
 import { joinNames } from '../../../lib/text.ts';
 import type { Obstacle } from '../../../messages/findings.ts';
 import type { UnitState } from '../../../systemd/systemd.ts';
-import { shellQuote } from '../../../systemd/unit-name.ts';
 import { isInStandby } from './cluster-wide.ts';
 import { barringFailure, exclusionOf, isLasting } from './exclusions.ts';
 import { failed, repairHealth } from './reasons.ts';

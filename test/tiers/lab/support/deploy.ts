@@ -3,6 +3,7 @@
  * every service counts as an ordinary one without an order of its own. test/tiers/node/deploy.test.ts compares the two.
  */
 import { join } from 'node:path';
+import { corosync } from '../../../../src/cluster/units.ts';
 import type { Config } from '../../../../src/config/config.ts';
 import { surroundings } from '../../../../src/config/load-config.ts';
 import { readConfig } from '../../../../src/config/read-config.ts';
@@ -38,6 +39,9 @@ export async function installAtBoot(node: LabNode): Promise<void> {
   const { steps, changes } = await planTakeover(config, options, context);
   const [, end] = recordSteps(context.files, emptyRecord, changes);
   await runSteps([...steps, end], context);
+  // pcs enables corosync too. The node that stands in for SLES is the one without that link.
+  if (config.services.some(({ unit }) => unit === corosync))
+    await options.unitFiles.enable(corosync).catch(() => undefined);
 }
 
 /** A test may boot an invalid file, which an administrator would have written after the installation. */

@@ -26,7 +26,18 @@ export function buildSystemPackage(folder: string, { systemd, dbus, symbols }: R
   ];
   // SUSE's iproute2 provides iproute.
   const provides = [
-    ...[`systemd = ${systemd}`, dbus, 'iproute', 'util-linux', '/bin/sh', 'rtld(GNU_HASH)'],
+    ...[
+      `systemd = ${systemd}`,
+      dbus,
+      'iproute',
+      'util-linux',
+      'coreutils',
+      'findutils',
+      'grep',
+      'sed',
+      '/bin/sh',
+      'rtld(GNU_HASH)',
+    ],
     ...[...libraries, ...linkers].flatMap(library => versions.map(version => `${library}(${version})(64bit)`)),
   ];
   const spec = join(folder, 'system.spec');

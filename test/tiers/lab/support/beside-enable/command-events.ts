@@ -16,7 +16,7 @@ export const commandLives: readonly Life[] = [
       { title: 'systemctl preset-all, and a boot', steps: ['systemctl preset-all', boot], wanted: 'up' },
       { title: 'pcs cluster disable, and a boot', steps: ['pcs cluster disable', boot], wanted: 'down', quick: true },
       { title: 'pcs cluster enable, and a boot', steps: ['pcs cluster enable', boot], wanted: 'up', quick: true },
-      // crmsh leaves corosync enabled, which then votes alone.
+      // pcs has enabled corosync on this node. crmsh leaves it so, and it then votes alone.
       {
         title: 'crm cluster disable, and a boot',
         steps: ['crm cluster disable', boot],

@@ -21,43 +21,55 @@ export function compareBesideEnable(lives: readonly Life[]): void {
     .flatMap(life =>
       (life.suites ?? [defaultSuite])
         .filter(suite => contractSuites.includes(suite))
-        .map(suite => ({ ...life, suite })),
+        .map(suite => ({ ...life, suite: life.family?.lab.suite ?? suite })),
     );
   describe.each(rows)('muster beside systemctl enable, $title, $suite', life => {
     const labs: Lab[] = [];
     let plain: LabNode;
     let muster: LabNode;
 
+    /** Why a moving release does not work even without muster. All later events are then skipped. */
+    let ownFault: string | undefined;
+    const blameRelease = (error: unknown): undefined => {
+      if (!life.family?.isMoving) throw error;
+      ownFault = String(error);
+    };
+
+    /** Waits for both even if one fails, because the next event must not begin on a node that is still in this one. */
+    async function both<Result>(ofPlain: Promise<Result>, ofMuster: Promise<Result>): Promise<Result[]> {
+      await Promise.allSettled([ofPlain, ofMuster]);
+      await ofPlain.catch(blameRelease);
+      return ownFault === undefined ? [await ofPlain, await ofMuster] : [];
+    }
+
     beforeAll(async () => {
-      const options = { ...life.lab, suite: life.suite };
-      labs.push(await Lab.create(options), await Lab.create(options));
+      const create = async () =>
+        void labs.push(await Lab.create({ ...life.family?.lab, ...life.lab, suite: life.suite }));
+      await create().then(create).catch(blameRelease);
+      if (ownFault !== undefined) return;
       [plain, muster] = labs.map(lab => lab.node('n1')) as [LabNode, LabNode];
-      await Promise.all([setUp(plain, life, 'enable'), setUp(muster, life, 'muster')]);
-    }, 2 * patience);
+      await both(setUp(plain, life, 'enable'), setUp(muster, life, 'muster'));
+    }, 3 * patience);
     afterAll(() => Promise.all(labs.map(lab => lab.down())));
 
-    it.each(life.events)(
-      '$title',
-      async event => {
-        const [beside, end] = await both(happen(plain, life, event, 'enable'), happen(muster, life, event, 'muster'));
-        if (clusterOf(beside) !== (event.plain ?? event.wanted))
-          throw new Error(`with systemctl enable: ${await tell(plain, beside)}`);
-        const faults = faultsOf(end, beside, event);
-        if (faults.length > 0) throw new Error(`muster's node: ${faults.join(', ')}\n${await tell(muster, end)}`);
-        await withStory(muster, async () => {
-          for (const check of event.checks ?? []) await check(muster, plain);
-          await (event.fallsBack ? expectLoudFallback(muster) : expectNoFallback(muster));
-        });
-      },
-      2 * patience,
-    );
+    it.for(life.events)('$title', { timeout: 2 * patience }, async (event, { skip }) => {
+      skip(ownFault !== undefined, ownFault);
+      const [beside, end] = await both(happenAsExpected(plain, life, event), happen(muster, life, event, 'muster'));
+      if (!beside || !end) return skip(ownFault);
+      const faults = faultsOf(end, beside, event);
+      if (faults.length > 0) throw new Error(`muster's node: ${faults.join(', ')}\n${await tell(muster, end)}`);
+      await withStory(muster, async () => {
+        for (const check of event.checks ?? []) await check(muster, plain);
+        await (event.fallsBack ? expectLoudFallback(muster) : expectNoFallback(muster));
+      });
+    });
   });
 }
 
-/** Waits for both even if one fails, because the next event must not begin on a node that is still in this one. */
-async function both<Result>(one: Promise<Result>, other: Promise<Result>): Promise<[Result, Result]> {
-  await Promise.allSettled([one, other]);
-  return [await one, await other];
+async function happenAsExpected(plain: LabNode, life: Life, event: Event): Promise<NodeState> {
+  const state = await happen(plain, life, event, 'enable');
+  if (clusterOf(state) === (event.plain ?? event.wanted)) return state;
+  throw new Error(`with systemctl enable: ${await tell(plain, state)}`);
 }
 
 async function withStory(node: LabNode, action: () => Promise<void>): Promise<void> {
@@ -71,6 +83,7 @@ async function withStory(node: LabNode, action: () => Promise<void>): Promise<vo
 
 async function setUp(node: LabNode, life: Life, way: Way): Promise<void> {
   const { units = cluster, site = {}, files = {}, arrange = 'true', config = defaultConfig, install } = life;
+  await life.family?.prepare?.(node);
   await killPcsdSoon(node);
   // One that hangs as it starts, as now and then on a busy machine, is not what is compared here. After `pcs cluster disable` only systemd starts it.
   await node.write(

@@ -4,6 +4,7 @@ import type { Suite } from '../../../../harnesses/lab/debian-tree.ts';
 import type { LabOptions } from '../../../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../../../harnesses/lab/lab-node.ts';
 import { patience, poll } from '../../../../harnesses/lab/poll.ts';
+import type { Family } from '../families.ts';
 import { cluster, clusterWasNeverStarted } from '../site.ts';
 
 /** How an administrator has the cluster started at boot: by `systemctl enable` alone, or by `muster install` after it. */
@@ -37,6 +38,8 @@ export interface Life {
   readonly title: string;
   /** Debian 12 alone unless said otherwise. */
   readonly suites?: readonly Suite[];
+  /** The node stands in for another system, which has its own release. */
+  readonly family?: Family;
   readonly lab?: Pick<LabOptions, 'daemons' | 'ring'>;
   /** Units of the site, which have to end in the same state on both nodes. They are enabled like the daemons. */
   readonly site?: Readonly<Record<string, string>>;

@@ -1,0 +1,64 @@
+/**
+ * Keeps log lines from users who may not read the journal. Everybody can read a stored report, so one that quotes a log is
+ * stored twice: without those lines, and whole in a file for root.
+ */
+import { hash } from 'node:crypto';
+import { logLeads, quotableWords } from '../cluster/logs.ts';
+import { redact } from '../lib/redact.ts';
+import type { Files } from '../ports.ts';
+
+const hidden = '(only root can read it)';
+const leads = Object.values(logLeads).join('|');
+/** Nothing marks the end of a quotation, so the rest of the text goes too. */
+const quotation = new RegExp(`(${leads}).*`, 's');
+const hasLogs = new RegExp(`"(log|lines)":\\["|"cause":\\{|${leads}`);
+
+/** Returns a function that removes from a text what it quotes of these logs, or of any other. */
+export function logRemover(logs: readonly (readonly string[])[]): (text: string) => string {
+  const words = new Set(logs.flatMap(quotableWords).flatMap(one => [one, redact(one)]));
+  const longestFirst = [...words].filter(one => one !== '').sort((one, other) => other.length - one.length);
+  return text =>
+    longestFirst
+      .reduce((rest, one) => rest.replaceAll(`: ${one}`, `: ${hidden}`), text)
+      .replace(quotation, `$1${hidden}`);
+}
+
+/** The JSON may hold runs of other versions, so this relies on nothing but the names of keys. */
+function withoutLogs(json: string): string {
+  const logs: string[][] = [];
+  const stripped: unknown = JSON.parse(json, function (this: object, key, value: unknown) {
+    if (key === 'seen' && 'why' in this) return hidden;
+    if (!['log', 'lines'].includes(key) || !Array.isArray(value)) return value;
+    logs.push(value.filter(line => typeof line === 'string'));
+    return [];
+  });
+  const remove = logRemover(logs);
+  return `${JSON.stringify(stripped, (_, value: unknown) => (typeof value === 'string' ? remove(value) : value))}\n`;
+}
+
+export function privatePathOf(path: string): string {
+  return path.replace(/\.json$/, '.private.json');
+}
+
+/** The private file names the public one by its digest, so a reader never takes an outdated one. */
+const headOf = (open: string): string => `{"public":"${hash('sha256', open)}","whole":`;
+
+export async function writeReports(files: Pick<Files, 'write'>, path: string, document: object): Promise<void> {
+  const whole = `${JSON.stringify(document)}\n`;
+  if (!hasLogs.test(whole)) return files.write(path, whole);
+
+  const open = withoutLogs(whole);
+  // On a disk that is nearly full, the report matters more than its log lines.
+  await files.write(privatePathOf(path), `${headOf(open)}${whole}}`, 0o600).catch(() => undefined);
+  await files.write(path, open);
+}
+
+/** Returns the JSON of a file of `writeReports`, with its log lines if this user may read them. */
+export async function readReports(files: Pick<Files, 'read'>, path: string): Promise<string | undefined> {
+  const open = await files.read(path, Infinity);
+  if (open === undefined) return undefined;
+  const copy = await files.read(privatePathOf(path), Infinity).catch(() => undefined);
+  if (copy === undefined || !copy.endsWith('\n}')) return open;
+  const head = headOf(open);
+  return copy.startsWith(head) ? copy.slice(head.length, -1) : open;
+}

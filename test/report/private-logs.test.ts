@@ -1,0 +1,48 @@
+import { expect, test } from 'vitest';
+import { privatePathOf, readReports, writeReports } from '../../src/report/private-logs.ts';
+
+const path = '/run/muster/state.json';
+const log = ['login with hunter2 refused', "store.service: Failed with result 'exit-code'."];
+
+function disk() {
+  const stored = new Map<string, { text: string; mode: number }>();
+  const readAs = (isRoot: boolean) => (name: string) => {
+    const file = stored.get(name);
+    return isRoot || file?.mode !== 0o600 ? Promise.resolve(file?.text) : Promise.reject(new Error('EACCES'));
+  };
+  const write = (name: string, text: string, mode = 0o644) => Promise.resolve(void stored.set(name, { text, mode }));
+  return { stored, root: { write, read: readAs(true) }, other: { read: readAs(false) } };
+}
+
+test.each<[string, object]>([
+  [
+    'the log of a service',
+    { log, reason: 'store.service did not start, because it failed: login with hunter2 refused' },
+  ],
+  ['the last line of a prerequisite', { reason: 'store.service failed; its last log line: hunter2' }],
+  ['the output of a tool', { outputs: [{ lines: ['hunter2'] }] }],
+  ['the proof of a cause', { cause: { why: 'it ends', seen: 'corosync.service: hunter2' } }],
+])('only root can read %s', async (_, document) => {
+  const { root, other } = disk();
+  await writeReports(root, path, document);
+  expect(JSON.parse((await readReports(root, path))!)).toEqual(document);
+  const open = (await readReports(other, path))!;
+  expect(Object.keys(JSON.parse(open) as object)).toEqual(Object.keys(document));
+  expect(open).not.toContain('hunter2');
+});
+
+test('a report without log lines is one file, and outdates an earlier copy', async () => {
+  const { stored, root } = disk();
+  await writeReports(root, path, { log: [] });
+  expect([...stored.keys()]).toEqual([path]);
+  await writeReports(root, path, { log });
+  await writeReports(root, path, { log: [], outcome: 'ready' });
+  expect(await readReports(root, path)).toBe('{"log":[],"outcome":"ready"}\n');
+});
+
+test('a copy that is cut short does not hide the report', async () => {
+  const { stored, root } = disk();
+  await writeReports(root, path, { log });
+  await root.write(privatePathOf(path), stored.get(privatePathOf(path))!.text.slice(0, -9));
+  expect(await readReports(root, path)).toBe('{"log":[]}\n');
+});
