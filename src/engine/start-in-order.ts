@@ -48,8 +48,7 @@ export async function startInOrder(context: RunContext, waits: Waits): Promise<E
 
     if (failure && leavesCorosyncAlone(context)) return failure;
     verifyPrevious();
-    if (leavesDaemonsOut(context)) failure = (await startUnlistedDaemons(waits)) ?? failure;
-    else if (!failure) await waits.queue.finish();
+    failure = await startTheRest(context, waits, failure);
     return results.ending(failure, await verification.finish(config.stack.settle));
   } finally {
     joint?.leave();
@@ -57,15 +56,24 @@ export async function startInOrder(context: RunContext, waits: Waits): Promise<E
 }
 
 /**
- * Starts the daemons that the file leaves out, whatever has become of its services. Returns the run's result if somebody
- * has stopped the cluster meanwhile.
+ * Starts the units that wait for the services. The daemons that a file leaves out start even after a `failure`. Returns
+ * the run's result if it has failed, or if somebody has stopped the cluster meanwhile.
  */
-async function startUnlistedDaemons({ queue, stopOrders }: Waits): Promise<Ending | undefined> {
+async function startTheRest(
+  context: RunContext,
+  { queue, stopOrders }: Waits,
+  failure: Ending | undefined,
+): Promise<Ending | undefined> {
+  if (!leavesDaemonsOut(context)) {
+    if (!failure) await queue.finish();
+    return failure;
+  }
+
   const held = await stopOrders.heldNow();
   if (held) return held;
   await queue.letThrough(pacemaker);
   await queue.finish();
-  return undefined;
+  return failure;
 }
 
 /** Collects the results of the starts, and decides which of them end the run. */

@@ -266,14 +266,8 @@ function unitWords({ failure, isInstalled, isStarting, isEnabled, active }: Boot
   return isEnabled ? 'muster.service was not started' : 'muster.service is not enabled';
 }
 
-function adviceWithoutRun({
-  bootUnit,
-  file,
-  daemons,
-  sawSystemd,
-  isDisabled,
-  commands,
-}: StatusView): Partial<Headline> {
+function adviceWithoutRun(view: StatusView): Partial<Headline> {
+  const { bootUnit, file, sawSystemd } = view;
   const failure = bootUnit?.failure;
   if (failure && failure.exitStatus !== exitStatus.invalidFile)
     return { remedy: 'see its messages: journalctl -b -u muster' };
@@ -281,8 +275,10 @@ function adviceWithoutRun({
   if (file.is === 'invalid') return { reason: `the file has ${file.problem}`, remedy: 'muster check', isOfFile: true };
   if (failure)
     return { reason: 'the file was invalid at that time and is valid now', remedy: 'systemctl start muster' };
-  if (bootUnit?.isStarting || !sawSystemd) return {};
+  return bootUnit?.isStarting || !sawSystemd ? {} : adviceToStart(view);
+}
 
+function adviceToStart({ bootUnit, daemons, isDisabled, commands }: StatusView): Partial<Headline> {
   const up = allWork(daemons) ? '' : 'muster up';
   const enable = `to start at each boot: ${commands?.enable ?? enableCluster}${prefixed('; now: ', up)}`;
   if (isDisabled) return { reason: 'the cluster is disabled on this node', remedy: enable };

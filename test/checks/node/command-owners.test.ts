@@ -11,6 +11,7 @@ function entryOf(path: string): FileEntry {
     type: 'directory',
     owner: path.startsWith('/home/hana') ? 1001 : 0,
     mode: 0o755,
+    target: undefined,
     modifiedAt: 0,
     changedAt: 0,
   };

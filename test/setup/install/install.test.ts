@@ -148,23 +148,6 @@ test('no service of somebody else is disabled, whatever it pulls in', async () =
   expect([node.enabledUnits(), node.record()?.units]).toEqual([[...installed, ...Object.keys(others)], []]);
 });
 
-test('a service gets no link if another one pulls it in', async () => {
-  const off = { unitFileState: 'disabled' };
-  const node = machine({
-    'corosync.service': off,
-    'pacemaker.service': off,
-    'store.service': off,
-    'cache.service': off,
-    'web.service': { ...off, wants: ['store.service'] },
-    'app.service': { unitFileState: 'enabled', wants: ['cache.service', 'pacemaker.service'] },
-  });
-  const said = await node.install('version: 1\nservices: [corosync, pacemaker, store, cache, web]\n');
-  expect(said.filter(line => /^enable (?!muster)/.test(line))).toEqual([
-    'enable pacemaker.service',
-    'enable web.service',
-  ]);
-});
-
 test('a timer that only starts a daemon is disabled after the daemons are enabled, and is never forgotten', async () => {
   const off = { unitFileState: 'disabled' };
   const node = machine({

@@ -15,13 +15,13 @@ async function ask(
   then = first,
   failing?: readonly string[],
 ): Promise<Record<'codes' | 'calls', readonly string[]>> {
-  const { commands, clock } = createVirtualHost();
+  const { commands, clock, files } = createVirtualHost();
   commands.answer(['cibadmin', '--query'], { stdout: cibOf(first) });
   commands.answer(['crmadmin', '--status', 'n1'], { stdout: 'Controller on n1 in state S_IDLE: ok' });
   commands.answer(crmMonCommand, { stdout: crmMonOf(then) });
   if (failing) commands.answer(failing, { exitCode: 102 });
   const list = (names: readonly string[]): Promise<UnitState[]> => Promise.all(names.map(name => systemd.unit(name)));
-  const ports = { commands, clock, systemd: { list } };
+  const ports = { commands, clock, files, systemd: { list } };
   const { obstacles } = await clock.run(
     examineResources({ view: viewOf(first), node: 'n1' }, ports, new AbortController().signal),
   );
