@@ -47,8 +47,8 @@ export function renderStatus(view: StatusView, style: Style): string {
 
   addChoices(page, view);
   addEvidence(page, view);
-  addWaiting(page, view);
   addWayToStop(page, view);
+  addWaiting(page, view);
   addDaemons(page, view.daemons);
   if (view.nextBoot) addBriefly(page, view.nextBoot);
   return String(page);

@@ -73,7 +73,7 @@ units/muster-fallback:
   shell-parks-at-shutdown:
     test: test/units/muster-fallback/gate-ended.test.ts
     means: the fallback parks jobs during a shutdown
-    code: if [ "$(systemctl is-system-running)" = stopping ]; then return 0; fi
+    code: if [ "$(systemctl is-system-running)" = stopping ] || has_job shutdown.target; then return 0; fi
     becomes: ':'
   shell-adds-up-crashes:
     test: test/units/muster-fallback/time-limits.test.ts

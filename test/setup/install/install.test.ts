@@ -164,9 +164,12 @@ test('a timer that only starts a daemon is disabled after the daemons are enable
   expect(await node.install(plain)).toEqual(['nothing to do, because muster is installed']);
   await node.systemd.enable(['corosync.path']);
   await node.install(plain);
-  expect([node.enabledUnits(), node.record()?.units]).toEqual([installed, ['pacemaker.timer', 'corosync.path']]);
+  expect([node.enabledUnits(), node.record()?.units]).toEqual([
+    installed.slice(1),
+    ['pacemaker.timer', 'corosync.path'],
+  ]);
   await node.uninstall();
-  expect(node.enabledUnits()).toEqual([...distribution, 'pacemaker.timer', 'corosync.path']);
+  expect(node.enabledUnits()).toEqual(['pacemaker.service', 'pcsd.service', 'pacemaker.timer', 'corosync.path']);
 });
 
 test('the stop order makes no circle of a unit that starts only after the cluster', async () => {

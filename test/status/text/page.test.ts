@@ -287,10 +287,10 @@ Waiting 2s of at most 10min: 0 of 2 met
   });
 
   it('names muster down while muster.service is about to start the cluster', () => {
-    const daemons = unknownNode.daemons.map(daemon => ({ ...daemon, active: 'inactive' }));
+    const down = daemons.map(daemon => ({ ...daemon, active: 'inactive' }));
     const bootUnit = { ...(unknownNode.bootUnit as BootUnit), active: 'activating', isStarting: true };
-    expect(status({ daemons, bootUnit })).toContain('muster down');
-    expect(status({ daemons }) + status({ bootUnit })).not.toContain('muster down');
+    expect(status({ daemons: down, bootUnit })).toContain('muster down');
+    expect(status({ daemons: down }) + status({ bootUnit })).not.toContain('muster down');
   });
 
   it('stays short however much is waited for', () => {
