@@ -41,5 +41,7 @@ export async function runChecked(argv: readonly string[], options: RunOptions = 
 export function outputOf(argv: readonly string[], result: RunResult): string {
   if (result.exitCode === 0) return result.stdout;
   const end = result.timedOut ? 'ran out of time' : `exit code ${result.exitCode ?? result.signal ?? '?'}`;
-  throw new Error(`${argv.join(' ')}: ${end}\n${result.stderr}\n${result.stdout}`.trimEnd());
+  // A summary shows only the beginning of a message, and the command line can be long.
+  const reason = result.stderr.trim().split('\n').at(-1);
+  throw new Error(`${end}: ${reason}\n${argv.join(' ')}\n${result.stderr}\n${result.stdout}`.trimEnd());
 }

@@ -125,8 +125,13 @@ export class PrivateManager {
     await this.systemctlChecked('restart', 'dbus.service');
   }
 
+  /** The manager connects to a new bus by itself, which activates the socket and can cancel the stop. */
   async stopBus(): Promise<void> {
-    await this.systemctlChecked('stop', 'dbus.socket', 'dbus.service');
+    await poll('the bus has stopped', 10_000, async () => {
+      await this.systemctl('stop', 'dbus.socket', 'dbus.service');
+      const units = await Promise.all([this.unit('dbus.socket'), this.unit('dbus.service')]);
+      return units.every(({ activeState }) => activeState === 'inactive' || activeState === 'failed');
+    });
   }
 
   async startBus(): Promise<void> {
