@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config';
+import { isFull } from './test/harnesses/lab/debian-tree.ts';
 
 /** For what hangs, and not for what is slow on a machine with much else to do. */
 const patience = 300_000;
@@ -8,6 +9,14 @@ const besideEachOther = { maxWorkers: 3, sequence: { groupOrder: 1 }, testTimeou
 
 /** lintian, the packers and pcs compute for long within a time limit, which they miss beside busy nodes. */
 const needTheMachine = ['test/tiers/full/packages.test.ts', 'test/tiers/full/same-conf.test.ts'];
+
+/** `npm test` may take 15 minutes on two cores, and has no time for these files. */
+const notInQuickSet = [
+  'test/tiers/node/{events,finding-sites,findings,init-sites,run-findings,signals,told-at-boot}.test.ts',
+  'test/tiers/lab/{beside-enable-site,cluster-view,late-journal,more-services,obstacles,pause,qdevice}.test.ts',
+  'test/tiers/lab/{recover,recover-fenced,same-at-boot,stopped-resources}.test.ts',
+];
+const leftOut = isFull ? [] : notInQuickSet;
 
 /**
  * `unit` needs nothing but Node, `browser` chromium, `systemd` a private real manager, `lab` real cluster nodes (both root). `full` and `alone` have
@@ -56,6 +65,7 @@ export default defineConfig({
           // Real nodes with daemons that do nothing: for what needs systemd, but no cluster.
           name: 'node',
           include: ['test/tiers/node/**/*.test.ts'],
+          exclude: leftOut,
           setupFiles: ['test/tiers/node/support/tell-failures.ts'],
           ...besideEachOther,
         },
@@ -64,6 +74,7 @@ export default defineConfig({
         test: {
           name: 'lab',
           include: ['test/tiers/lab/**/*.test.ts'],
+          exclude: leftOut,
           ...besideEachOther,
         },
       },

@@ -98,14 +98,16 @@ describe.each(forms)('the program as $form', ({ build, name }) => {
   });
 
   describe('its streams', () => {
-    const many = Array.from({ length: 1500 }, (_, index) => `  p${index}: { path: / }\n`).join('');
+    const pipeCapacity = 64 * 1024;
+    const many = Array.from({ length: 500 }, (_, index) => `  p${index}: { path: / }\n`).join('');
     const check = 'check -c many.yaml --format json';
     beforeAll(() => void program.write('many.yaml', file(many)));
 
     test('a long result gets through a pipe whole', () => {
       const { code, out } = program.shell(`muster ${check} | cat; exit "\${PIPESTATUS[0]}"`);
       expect(code).toBe(0);
-      expect((JSON.parse(out) as { prerequisites: unknown[] }).prerequisites).toHaveLength(1500);
+      expect(out.length).toBeGreaterThan(pipeCapacity);
+      expect((JSON.parse(out) as { prerequisites: unknown[] }).prerequisites).toHaveLength(500);
     });
 
     test.each([

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { readConfig } from '../../../src/config/read-config.ts';
 import { mutant } from '../../config/fuzz/mutate.ts';
+import { isFull } from '../../harnesses/lab/debian-tree.ts';
 import { memoryTree } from '../../setup/support/memory-tree.ts';
 import { configFile, node, type NodeOptions } from '../../cli/support/node.ts';
 
@@ -97,7 +98,7 @@ describe('an invalid file that others cannot read', () => {
     expect(await everyWayWith(text, configFile)).not.toMatch(mark);
   });
 
-  test.each([0, 1, 2, 3, 4, 5])('is not quoted after random changes, part %i', { timeout: 60_000 }, async part => {
+  test.each(isFull ? [0, 1, 2, 3, 4, 5] : [0])('is not quoted after random changes, part %i', async part => {
     let tried = 0;
     for (let seed = part * 1000; tried < 15; seed++) {
       const text = mutant(seed, originals);

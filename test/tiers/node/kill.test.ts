@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
+import { isFull } from '../../harnesses/lab/debian-tree.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
 import { HandRun } from '../lab/support/hand-run.ts';
@@ -46,7 +47,7 @@ describe('a run that was killed', () => {
     expect(await starts()).toEqual(before.map(count => count + 1));
   };
 
-  describe('is followed by one that', () => {
+  describe.runIf(isFull)('is followed by one that', () => {
     it('starts everything once, when it was killed while it waited', async () => {
       const before = await starts();
       const run = await HandRun.start(node);
