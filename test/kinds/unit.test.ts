@@ -124,6 +124,17 @@ describe('unit', () => {
     recorder.abort.abort();
   });
 
+  it('does not count a run that ended in an automatic restart, before which systemd 239 signals no failure', async () => {
+    const world = createWorld();
+    world.systemd.set(unit, { activeState: 'activating', subState: 'start', service: oneshot });
+    const recorder = await watch(world);
+    world.systemd.set(unit, { activeState: 'activating', subState: 'auto-restart', service: failing });
+    world.systemd.set(unit, { service: oneshot });
+    await world.clock.advance(0);
+    recorder.abort.abort();
+    expect(recorder.last.status).toBe('unmet');
+  });
+
   it('asks again when systemd did not answer about the details', async () => {
     const world = createWorld();
     world.systemd.set(unit, {});

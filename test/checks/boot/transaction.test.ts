@@ -17,6 +17,7 @@ it.each<[string, string, Setup]>([
   ['another cycle', 'starts', cycle('cron.service')],
   ['a remark', 'starts', says('/etc/systemd/system/a.service:3: Unknown key name')],
   ['no manager', 'unknown', says('Failed to initialize manager: Permission denied')],
+  ['no manager on systemd 239', 'unknown', says('Failed to start manager: Permission denied')],
   ['no tool', 'unknown', { commands: { unshare: { exitCode: undefined, spawnError: 'ENOENT' } } }],
   ['a slow tool', 'unknown', { commands: { unshare: { takes: Infinity } } }],
 ])('%s: %s', async (_, answer, setup) => {

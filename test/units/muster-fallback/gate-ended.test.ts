@@ -20,6 +20,10 @@ test.each<[string, (node: Machine) => void]>([
   ['the fallback has failed', node => node.set(fallbackUnit, { Result: 'exit-code' })],
   ['the fallback cannot start', node => node.set(fallbackUnit, { Result: 'resources' })],
   ['the node shuts down', node => node.begin('node-shuts-down')],
+  [
+    'the node shuts down during its boot, which systemd 239 calls starting',
+    node => node.set('shutdown.target', queued),
+  ],
   ['the node votes already', node => node.set(corosync, active)],
   ['the remote node runs already', node => node.set('pacemaker_remote.service', active)],
   ['the gate has no job', node => node.set(gateUnit, inactive)],
