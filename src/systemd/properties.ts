@@ -159,8 +159,23 @@ export function decodeSettings(service: Properties): ServiceSettings {
 }
 
 export function decodeDetails(name: string, unit: Properties, service: Properties | undefined): UnitDetails {
-  const failedCommand = service && (failedIn(service, 'ExecStartPre') ?? failedIn(service, 'ExecStartPost'));
-  return { ...decodeUnit(name, unit), service: service && { ...read(serviceFields, service), failedCommand } };
+  return { ...decodeUnit(name, unit), service: service && decodeService(service) };
+}
+
+/**
+ * systemd 239 does not forget how the processes of a service ended when it starts the service again. So this leaves out
+ * those of earlier starts.
+ */
+function decodeService(service: Properties): ServiceDetails {
+  const rows = ['ExecCondition', 'ExecStartPre', 'ExecStart'].flatMap(key => rowsOf(service, key));
+  const lastSpawn = Math.max(0, ...rows.map(startOf));
+  const failedCommand = failedIn(service, 'ExecStartPre', lastSpawn) ?? failedIn(service, 'ExecStartPost', lastSpawn);
+  const details = { ...read(serviceFields, service), failedCommand };
+
+  const mainEndedAt = count('ExecMainExitTimestampMonotonic')(service);
+  // A start that ends with `resources` could not spawn its process, so it has left no time to compare.
+  const isOutdated = mainEndedAt > 0 && (mainEndedAt < lastSpawn || details.result === 'resources');
+  return isOutdated ? { ...details, lastPid: 0, mainExitCode: 0, mainExitStatus: 0 } : details;
 }
 
 /** Decodes a unit's D-Bus property Job, a pair of job id and object path. Returns undefined if the unit has no job. */
@@ -251,10 +266,22 @@ function conditionResultOf(state: number): UnitCondition['result'] {
 type CommandRow = [path: string, argv: readonly string[], mayFail: boolean, ...rest: unknown[]];
 
 function commandsBefore(isWanted: (row: CommandRow) => boolean): Reader<readonly (readonly string[])[]> {
-  return ({ ExecStartPre: rows = [] }) => (rows as CommandRow[]).filter(isWanted).map(([, argv]) => argv);
+  return service =>
+    rowsOf(service, 'ExecStartPre')
+      .filter(isWanted)
+      .map(([, argv]) => argv);
 }
 
-function failedIn(service: Properties, key: string): FailedCommand | undefined {
-  const failed = ((service[key] ?? []) as CommandRow[]).find(row => !row[2] && row[8] === 1 && row[9] !== 0);
+function rowsOf(service: Properties, key: string): CommandRow[] {
+  return (service[key] ?? []) as CommandRow[];
+}
+
+/** Returns when the command last started, in microseconds on the monotonic clock. */
+function startOf(row: CommandRow): number {
+  return Number(row[4] ?? 0);
+}
+
+function failedIn(service: Properties, key: string, since: number): FailedCommand | undefined {
+  const failed = rowsOf(service, key).find(row => !row[2] && row[8] === 1 && row[9] !== 0 && startOf(row) >= since);
   return failed && { line: `${key}=${redactWords(failed[1]).join(' ')}`, exitStatus: Number(failed[9]) };
 }

@@ -137,4 +137,27 @@ describe('a command beside the main one', () => {
     const service = { ExecMainCode: 1, ExecMainStatus: 8, ExecStartPost: [ran('false', 1)] };
     expect(factOf(service)).toBe('exited with an error (status 8)');
   });
+
+  const ranLater = (line: string, status: number) => ran(line, status).with(4, 9n);
+  const firstStart = { ExecMainCode: 1, ExecMainStatus: 203, ExecMainExitTimestampMonotonic: 5n };
+
+  it.each<[Record<string, unknown>, string]>([
+    [
+      { ExecStartPre: [ranLater('check', 3)] },
+      'failed in an extra command of its unit file (ExecStartPre=check, exit status 3)',
+    ],
+    [{ Result: 'timeout', ExecStartPre: [ranLater('check', 0)] }, 'timed out'],
+    [{ Result: 'exec-condition', ExecCondition: [ranLater('check', 1)] }, 'was skipped by its ExecCondition='],
+    [{ Result: 'resources' }, 'lacks a file or resource that its unit file names'],
+    [
+      { ExecStart: [ranLater('fork', 1)], ExecStartPost: [ran('false', 1)] },
+      'failed (one of its commands exited with an error)',
+    ],
+    [
+      { ExecStartPre: [ran('check', 0)], ExecStopPost: [ranLater('tidy', 0)] },
+      'has no program that can be executed (exit status 203)',
+    ],
+  ])('is told from what systemd 239 keeps of an earlier start: %#', (service, fact) => {
+    expect(factOf({ ...firstStart, ...service })).toBe(fact);
+  });
 });
