@@ -3,7 +3,7 @@
  * start programs of other users inside pacemaker's unit. Only the field _UID cannot be forged.
  */
 import type { Files } from '../ports.ts';
-import { pacemaker, pacemakerRemote, qdevice } from './units.ts';
+import { pacemaker, pacemakerRemote } from './units.ts';
 
 export const fromRoot = '_UID=0';
 
@@ -11,7 +11,6 @@ export const fromRoot = '_UID=0';
 const ownUsers: Readonly<Record<string, string>> = {
   [pacemaker]: 'hacluster',
   [pacemakerRemote]: 'hacluster',
-  [qdevice]: 'coroqdevice',
 };
 
 /** Returns matches of journalctl, of which a line has to fit one. `user` is the User= of the unit. Never rejects. */

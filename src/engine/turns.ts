@@ -23,7 +23,8 @@ export async function letPass(unit: string, graph: JobGraph, systemd: Systemd): 
   if (!job || waitsForAny(graph, unit, gated)) return false;
   if ((await systemd.jobsBefore(job.id)).length !== 1) return true;
 
-  // Since systemd 247, a job that ignores its orders holds no other job back. systemd would notice that when another job ahead of one ends.
+  // Since systemd 247, a job that ignores its orders holds no other job back. systemd would notice that when another
+  // job ahead of one ends.
   const followers = (graph.get(unit) ?? []).filter(one => isOfTheSite(one.unit) && !gated.includes(one.unit));
   if (await waitsOutside(followers, graph, systemd)) return false;
   return (await systemd.startAtOnce(unit)) === undefined;
