@@ -1,8 +1,15 @@
 /** Holds the remedies that several messages share, and fits their commands to the tools and logs of a node. */
 import { shellQuote } from '../lib/shell.ts';
 import type { Files } from '../ports.ts';
+import { lastOfTheCluster, pacemaker, type Services } from './units.ts';
 
-export const enableCluster = 'systemctl enable pacemaker corosync';
+const enableMember = 'systemctl enable pacemaker corosync';
+
+/** Returns the command that enables the cluster. A remote node, or one with corosync alone, must not get pacemaker. */
+export function enableCluster(services: Services): string {
+  const last = lastOfTheCluster(services.map(({ unit }) => unit)) ?? pacemaker;
+  return last === pacemaker ? enableMember : `systemctl enable ${shellQuote(last)}`;
+}
 
 export const seeLastBoot = 'journalctl -b -1 -e';
 
@@ -71,7 +78,7 @@ export const installHints = {
  * come first, because the first match wins.
  */
 const inCrmsh: Readonly<Record<string, string>> = {
-  [enableCluster]: 'crm cluster enable',
+  [enableMember]: 'crm cluster enable',
   'pcs cluster node remove NODE --skip-offline --force': 'crm cluster remove NODE --force',
   'pcs cluster setup NAME NODE NODE': 'crm cluster init',
   'pcs cluster setup': 'crm cluster init',

@@ -45,7 +45,7 @@ export async function endIfDisabled(caller: Operator, config: Config, ports: Por
   const { service } = await ports.systemd.details(bootUnit);
   if (service?.mainPid !== caller.system.identity().pid) return false;
 
-  caller.notice('cluster-disabled', { command: await forThisNode(enableCluster, ports.files) });
+  caller.notice('cluster-disabled', { command: await forThisNode(enableCluster(config.services), ports.files) });
   await removeLoginMessage(ports);
   await keepClusterDown(config.services, ports);
   caller.system.giveSign('ended');

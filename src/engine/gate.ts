@@ -221,6 +221,6 @@ export async function heldAsDisabled(context: RunContext): Promise<Ending | unde
   if (!isBoot(context) || !(await isClusterDisabled(config, ports))) return undefined;
   const reason = 'the cluster was disabled on this node while muster waited, so muster does not start it';
   const step = 'then: muster up';
-  const advice = await forThisNode(`to start it: ${enableCluster}; ${step}`, ports.files);
+  const advice = await forThisNode(`to start it: ${enableCluster(config.services)}; ${step}`, ports.files);
   return { outcome: 'held', reason, advice, step, culprit: heldByDisable };
 }

@@ -147,7 +147,7 @@ export const findings = {
   ),
   'crashes-in-a-row': warning(
     'This node has crashed, was fenced or lost power several times, without an orderly stop in between. It may be in a fence loop.',
-    'See `journalctl -b -1 -e`. With `rejoin: { maxUncleanBoots: 2 }`, muster holds such a node.',
+    'See `journalctl -b -1 -e`, or the files in /var/log if the node keeps no journal. With `rejoin: { maxUncleanBoots: 2 }`, muster holds such a node.',
   ),
   'needed-by-daemon': note(
     'A cluster daemon itself cannot start without this prerequisite, so `muster skip` does not help.',

@@ -96,7 +96,7 @@ export async function planTakeover(
   ];
 
   const notes = await Promise.all(
-    notesFor(isClusterDisabled, isLastMissing ? last : undefined).map(note => forThisNode(note, files)),
+    notesFor(config, isClusterDisabled, isLastMissing ? last : undefined).map(note => forThisNode(note, files)),
   );
   // muster 0.1.0 disabled the cluster daemons. While pacemaker is missing or masked, install.json keeps listing them,
   // so that they are enabled later.
@@ -104,11 +104,11 @@ export async function planTakeover(
   return { steps, changes: [...written, ...removals, ...mark], keptDisabled: [...keptDisabled, ...notYet], notes };
 }
 
-function notesFor(isClusterDisabled: boolean, missingDaemon: string | undefined): string[] {
+function notesFor({ services }: Config, isClusterDisabled: boolean, missingDaemon: string | undefined): string[] {
   const notes: string[] = [];
   if (isClusterDisabled)
     notes.push(
-      `the cluster is disabled on this node, so muster does not start it at boot; to enable it: ${enableCluster}`,
+      `the cluster is disabled on this node, so muster does not start it at boot; to enable it: ${enableCluster(services)}`,
     );
   if (missingDaemon !== undefined)
     notes.push(

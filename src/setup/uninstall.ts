@@ -126,8 +126,8 @@ async function unitsToGiveBack(
   { systemd, files, say }: InstallContext,
 ): Promise<GivenBack> {
   const reasonToLeave = ({ name, loadState, unitFileState }: UnitFacts): string | undefined => {
-    const again = name === pacemaker ? 'corosync pacemaker' : shellQuote(name);
-    if (loadState === 'masked') return `as it is: it is masked; after you have unmasked it: systemctl enable ${again}`;
+    if (loadState === 'masked')
+      return `as it is: it is masked; after you have unmasked it: systemctl enable ${shellQuote(name)}`;
     if (loadState === 'not-found') return 'as it is: it is not installed';
     const isChosen =
       hasEnabledDaemons && isOfTheCluster(name) && unitFileState === 'disabled' && !linked.includes(name);

@@ -280,7 +280,7 @@ function adviceWithoutRun(view: StatusView): Partial<Headline> {
 
 function adviceToStart({ bootUnit, daemons, isDisabled, commands }: StatusView): Partial<Headline> {
   const up = allWork(daemons) ? '' : 'muster up';
-  const enable = `to start at each boot: ${commands?.enable ?? enableCluster}${prefixed('; now: ', up)}`;
+  const enable = `to start at each boot: ${commands?.enable ?? enableCluster(daemons)}${prefixed('; now: ', up)}`;
   if (isDisabled) return { reason: 'the cluster is disabled on this node', remedy: enable };
   if (!bootUnit || (bootUnit.isInstalled && bootUnit.isEnabled)) return { remedy: up };
   return { remedy: `to start at each boot: muster install${prefixed('; only now: ', up)}` };

@@ -54,7 +54,7 @@ export async function inspectNode(
   const count = caller.bus === 'system' ? await countCrashes(caller.host.files) : 0;
   const crashes = { count, most: config?.rejoin.maxUncleanBoots };
   const commands = {
-    enable: await forThisNode(enableCluster, caller.host.files),
+    enable: await forThisNode(enableCluster(config?.services ?? []), caller.host.files),
     lastBoot: await forThisNode(seeLastBoot, caller.host.files),
   };
   const stored = { host, bootId, file: await fileViewOf(caller, loaded), optional, crashes, commands, ...lastRun };

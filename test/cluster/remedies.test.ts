@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { codeGroups } from '../../src/cli/explain.ts';
-import { hasOnlyCrmsh, inBothTools, forThisNode } from '../../src/cluster/remedies.ts';
+import { enableCluster, hasOnlyCrmsh, inBothTools, forThisNode } from '../../src/cluster/remedies.ts';
 import { conditionOf } from '../../src/kinds/spec.ts';
 import type { Explanation } from '../kinds/support/explain.ts';
 import { createWorld, polling } from '../kinds/support/world.ts';
@@ -94,4 +94,13 @@ test.each([
 ])('a node with %j gets %s', async (paths, advice) => {
   const text = 'why: journalctl --list-boots; journalctl -b -1 -e; then';
   expect(await forThisNode(text, withPrograms(...paths))).toBe(advice);
+});
+
+test.each([
+  [['corosync.service', 'pacemaker.service'], 'crm cluster enable'],
+  [['pacemaker_remote.service', 'pcsd.service'], 'systemctl enable pacemaker_remote.service'],
+  [['corosync.service'], 'systemctl enable corosync.service'],
+])('a node with crmsh and the services %j is enabled by %s', async (units, command) => {
+  const advice = enableCluster(units.map(unit => ({ unit })));
+  expect(await forThisNode(advice, withPrograms('/usr/sbin/crm'))).toBe(command);
 });

@@ -129,7 +129,7 @@ test('corosync is not enabled without a pacemaker, which somebody has masked sin
   node.tree.put('/var/lib/muster/install.json', JSON.stringify(record));
   const said = await node.uninstall();
   expect(said).toContain(
-    'pacemaker.service stays as it is: it is masked; after you have unmasked it: systemctl enable corosync pacemaker',
+    'pacemaker.service stays as it is: it is masked; after you have unmasked it: systemctl enable pacemaker.service',
   );
   expect(said).toContain(
     'corosync.service stays disabled, because without pacemaker.service this node would vote but not act',

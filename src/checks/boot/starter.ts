@@ -23,7 +23,7 @@ export async function checkStarter(node: BootNode): Promise<Result[]> {
   const { unitFileState, loadState } = await node.unit(bootUnit);
   if (unitFileState === 'enabled' && loadState === 'loaded') {
     if (!(await isClusterDisabled(node.config, { files: node.files, systemd: node }))) return [];
-    return nobody('the cluster is disabled on this node', enableCluster);
+    return nobody('the cluster is disabled on this node', enableCluster(node.config.services));
   }
   if (await startsAtBoot(node.lastDaemon, node)) return [withoutMuster];
   return nobody(`neither ${bootUnit} nor ${node.lastDaemon} is enabled`, 'muster install');

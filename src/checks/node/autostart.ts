@@ -170,7 +170,7 @@ async function checkMuster(node: NodeFacts): Promise<Finding[]> {
 
   if (await isClusterDisabled(node.config, { files: node.files, systemd: node })) {
     const message = 'the cluster is disabled on this node, so nothing starts it at boot';
-    return finding('note', message, `to start it at boot: ${enableCluster}`);
+    return finding('note', message, `to start it at boot: ${enableCluster(node.config.services)}`);
   }
 
   if (!isOfEarlierMuster) return [];
