@@ -14,7 +14,7 @@ import { spareFinishedOneshots } from '../gate/finished-oneshots.ts';
 import { openGate, park, passGate } from '../gate/parking.ts';
 import { gateUnit, requestedTarget, waitingTarget } from '../gate/units.ts';
 import { WaitingUnits } from '../gate/waiting-units.ts';
-import { clusterDaemons } from '../cluster/units.ts';
+import { clusterDaemons, type Services } from '../cluster/units.ts';
 import { awaitedUnits } from '../config/prerequisite-units.ts';
 import { untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -111,6 +111,11 @@ export class BootQueue {
   get parkedDaemons(): string[] {
     if (isGateShut(this.#context)) return [];
     return this.#waiting.all.map(({ unit }) => unit).filter(unit => clusterDaemons.includes(unit));
+  }
+
+  /** The waiting units that were enabled when muster found their jobs. */
+  get enabledAtBoot(): Services {
+    return this.#waiting.all.filter(({ wasEnabled }) => wasEnabled);
   }
 
   /** Describes the wait of the boot, if it has lasted beyond its first seconds. */

@@ -179,7 +179,7 @@ async function waitAndStart(context: RunContext, inquiry: Inquiry, waits: Waits)
   if (context.dryRun) return dryRunEnding(context, waits);
   if (waits.missing.size === 0) warnIfMetAfterBoot(context, queue.keptBoot);
   const [disabled, conflict] = await Promise.all([
-    heldAsDisabled(context),
+    heldAsDisabled(context, queue),
     heldByConflict(context, queue.parkedDaemons),
   ]);
   const ending = disabled ?? conflict ?? (await startInOrder(context, waits));

@@ -9,7 +9,7 @@ import { shellQuote } from '../lib/shell.ts';
 import { shortList } from '../lib/text.ts';
 import { isUp, type UnitState } from '../systemd/systemd.ts';
 import type { BootQueue } from './boot-queue.ts';
-import { isBoot, isGateShut, unitsOf, warn, type RunContext } from './context.ts';
+import { isBoot, isGateShut, leavesDaemonsOut, unitsOf, warn, type RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
 import { requestStart } from './job.ts';
 
@@ -216,11 +216,12 @@ export const heldByDisable = earlierStartsTarget;
 /**
  * Returns the outcome `held` at boot if `pcs cluster disable` was run. A manual `muster up` still starts the cluster.
  */
-export async function heldAsDisabled(context: RunContext): Promise<Ending | undefined> {
+export async function heldAsDisabled(context: RunContext, queue: BootQueue): Promise<Ending | undefined> {
   const { config, ports } = context;
-  if (!isBoot(context) || !(await isClusterDisabled(config, ports))) return undefined;
+  const services = leavesDaemonsOut(context) ? queue.enabledAtBoot : config.services;
+  if (!isBoot(context) || !(await isClusterDisabled({ services }, ports))) return undefined;
   const reason = 'the cluster was disabled on this node while muster waited, so muster does not start it';
   const step = 'then: muster up';
-  const advice = await forThisNode(`to start it: ${enableCluster(config.services)}; ${step}`, ports.files);
+  const advice = await forThisNode(`to start it: ${enableCluster(services)}; ${step}`, ports.files);
   return { outcome: 'held', reason, advice, step, culprit: heldByDisable };
 }

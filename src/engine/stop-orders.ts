@@ -2,6 +2,7 @@
  * Detects that somebody stops the cluster during a run, because the last instruction wins. While no daemon runs, muster
  * watches muster-waiting.target, which systemd stops along with each daemon (PartOf=).
  */
+import { corosync, pacemaker } from '../cluster/units.ts';
 import { enabledButUnlisted } from '../gate/enabled.ts';
 import { fallbackUnit, noOrderNote, requestedTarget, waitingTarget } from '../gate/units.ts';
 import { scope, untilAborted } from '../lib/async.ts';
@@ -65,7 +66,7 @@ export class StopOrders implements Disposable {
   async heed(): Promise<void> {
     const { config, ports, unitStates, progress } = this.#context;
     if (!isBoot(this.#context)) return;
-    const daemons = leavesDaemonsOut(this.#context) ? await enabledButUnlisted([], ports.systemd) : daemonsOf(config);
+    const daemons = leavesDaemonsOut(this.#context) ? await daemonsOfTheBoot(this.#context) : daemonsOf(config);
     if (daemons.length === 0) return;
     await unitStates.follow([waitingTarget]);
     if (unitStates.get(waitingTarget)?.loadState !== 'loaded') return;
@@ -169,6 +170,12 @@ export class StopOrders implements Disposable {
     // started after the last stop, that start has overruled the stop.
     return !isTargetUp || target.activeExitAt > fallback.activeEnterAt;
   }
+}
+
+/** Returns the daemons that systemd starts at boot. corosync needs no link of its own, because pacemaker requires it. */
+async function daemonsOfTheBoot({ ports }: RunContext): Promise<string[]> {
+  const enabled = await enabledButUnlisted([], ports.systemd);
+  return enabled.includes(pacemaker) ? [...new Set([corosync, ...enabled])] : enabled;
 }
 
 /**
