@@ -34,15 +34,25 @@ export async function abandonedLockspace(files: Files): Promise<Obstacle | undef
 }
 
 async function mayControldRun(files: Files): Promise<boolean> {
-  const nameOf = async (pid: string) => (await files.read(`/proc/${pid}/comm`).catch(() => undefined))?.trim();
   const noted = await files.read('/run/dlm_controld/dlm_controld.pid').catch(() => undefined);
-  if (noted !== undefined && (await nameOf(noted.trim())) === 'dlm_controld') return true;
+  if (noted !== undefined && (await mayBeControld(noted.trim(), files))) return true;
 
   const pids = ((await files.list('/proc')) ?? []).filter(name => /^\d+$/.test(name));
   // If PID 1 is invisible, /proc is mounted with hidepid and hides root's processes. muster then assumes that
   // dlm_controld runs.
   if (!pids.includes('1')) return true;
-  return (await Promise.all(pids.map(nameOf))).includes('dlm_controld');
+  return (await Promise.all(pids.map(pid => mayBeControld(pid, files)))).includes(true);
+}
+
+/**
+ * Any user can give a process this name, so its real user has to be root. An unknown user counts as root, because a
+ * doubt must not keep the node down.
+ */
+async function mayBeControld(pid: string, files: Files): Promise<boolean> {
+  const read = async (name: string): Promise<string> =>
+    (await files.read(`/proc/${pid}/${name}`).catch(() => '')) ?? '';
+  if ((await read('comm')).trim() !== 'dlm_controld') return false;
+  return !/^Uid:\s+[1-9]/m.test(await read('status'));
 }
 
 /**

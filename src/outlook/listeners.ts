@@ -25,9 +25,18 @@ export async function listenerOutlook(socket: Socket, node: RunningNode): Promis
 async function listeningProcesses(socket: Socket, node: RunningNode): Promise<string[]> {
   const isUnix = 'path' in socket;
   const argv = ['ss', '--no-header', '--listening', '--numeric', '--processes', isUnix ? '--unix' : '--tcp'];
-  const lines = (await linesOf(argv, node)).filter(line => line.split(/\s+/).some(word => isAddressOf(socket, word)));
-  return lines.flatMap(line => [...line.matchAll(/\bpid=(\d+)/g)].map(([, pid = '']) => pid));
+  return (await linesOf(argv, node)).flatMap(line => {
+    const [, columns = '', processes = ''] = /^(.*?)users:\((.*)/.exec(line) ?? [];
+    if (!columns.split(/\s+/).some(word => isAddressOf(socket, word))) return [];
+    return Array.from(processes.matchAll(listedProcess), ([, pid = '']) => pid);
+  });
 }
+
+/**
+ * A process chooses its own name, and ss prints it unescaped. The name has at most 15 characters, so the longest match
+ * passes over a false `pid=` in it and cannot reach the next process.
+ */
+const listedProcess = /\(".{0,15}",pid=(\d+),fd=\d+\)/g;
 
 async function socketUnitOf(socket: Socket, node: RunningNode): Promise<string | undefined> {
   const lines = await linesOf(['systemctl', 'list-sockets', '--no-legend', '--full'], node);

@@ -81,13 +81,14 @@ async function readSockets(files: Files): Promise<Sockets> {
   const { values: settings } = await daemonSettings('pacemaker', files).catch(() => noSettings);
   // Like pacemaker, muster reads the leading digits of PCMK_remote_port and ignores what follows, such as a comment.
   const port = Number.parseInt(settings.get('PCMK_remote_port') ?? '', 10) || defaultPort;
-  const tables = await readable(['/proc/net/tcp', '/proc/net/tcp6'], files);
+  // Any user can fill these tables with sockets, so a limit could cut off those of pacemaker_remote.
+  const tables = await readable(['/proc/net/tcp', '/proc/net/tcp6'], files, Infinity);
   return { settings, port, sockets: tables.length > 0 ? socketsOn(port, tables.join('\n')) : undefined };
 }
 
 /** Returns the texts of those files that can be read. */
-async function readable(paths: readonly string[], files: Files): Promise<string[]> {
-  const texts = await Promise.all(paths.map(path => files.read(path).catch(() => undefined)));
+async function readable(paths: readonly string[], files: Files, limit?: number): Promise<string[]> {
+  const texts = await Promise.all(paths.map(path => files.read(path, limit).catch(() => undefined)));
   return texts.filter(text => text !== undefined);
 }
 
@@ -97,7 +98,10 @@ async function readable(paths: readonly string[], files: Files): Promise<string[
  */
 function socketsOn(port: number, table: string): Socket[] {
   const local = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
-  const rows = table.split('\n').map(line => line.trim().split(/\s+/));
+  const rows = table
+    .split('\n')
+    .filter(line => line.includes(local))
+    .map(line => line.trim().split(/\s+/));
   return rows.flatMap(row => (row[1]?.endsWith(local) === true ? [{ state: row[3] ?? '', inode: row[9] ?? '' }] : []));
 }
 

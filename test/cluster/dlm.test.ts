@@ -14,6 +14,10 @@ function nodeWith(texts: Readonly<Record<string, string>>): Files {
 
 const spool = { '/sys/kernel/dlm/spool/id': '', '/sys/fs/gfs2/lab:spool/id': '254:0\n' };
 const systemd = { '/proc/1/comm': 'systemd\n' };
+const controldOf = (ids: string): Record<string, string> => ({
+  '/proc/7/comm': 'dlm_controld\n',
+  '/proc/7/status': `Name:\tdlm_controld\nUid:\t${ids}\nGid:\t100\t100\t100\t100\n`,
+});
 
 describe('an abandoned lockspace', () => {
   it('is one without dlm_controld, whose pid another process may have by now', async () => {
@@ -27,9 +31,24 @@ describe('an abandoned lockspace', () => {
   });
 
   it.each([
+    ['a process', '1000\t1000\t1000\t1000'],
+    ['a setuid program', '1000\t0\t0\t0'],
+  ])('is not hidden by %s of another user with the name dlm_controld', async (_, ids) => {
+    const files = nodeWith({ ...spool, ...systemd, ...controldOf(ids), '/run/dlm_controld/dlm_controld.pid': '7\n' });
+    expect(await abandonedLockspace(files)).toMatchObject({ code: 'lockspace-abandoned' });
+  });
+
+  it('is not reported if the user of dlm_controld cannot be read', async () => {
+    const files = nodeWith({ ...spool, ...systemd, ...controldOf('0\t0\t0\t0') });
+    const read: Files['read'] = path =>
+      path.endsWith('/status') ? Promise.reject(new Error('EACCES')) : files.read(path);
+    expect(await abandonedLockspace({ ...files, read })).toBeUndefined();
+  });
+
+  it.each([
     ['there is no lockspace', systemd],
     ['dlm_controld runs', { ...spool, '/run/dlm_controld/dlm_controld.pid': '7\n', '/proc/7/comm': 'dlm_controld\n' }],
-    ['dlm_controld runs without its pid file', { ...spool, ...systemd, '/proc/7/comm': 'dlm_controld\n' }],
+    ['dlm_controld runs without its pid file', { ...spool, ...systemd, ...controldOf('0\t0\t0\t0') }],
     ['the processes of root are hidden', { ...spool, '/proc/900/comm': 'bash\n' }],
   ])('is not reported if %s', async (_, texts) => {
     expect(await abandonedLockspace(nodeWith(texts))).toBeUndefined();

@@ -4,8 +4,8 @@ import { answerOf, up, type Setup } from './support/running-node.ts';
 const usual: Setup = { it: 'tcp: "127.0.0.1:5432"' };
 const ss = 'ss --no-header --listening --numeric --processes';
 
-function behindPort(group: string): Setup {
-  const stdout = 'LISTEN 0 244 127.0.0.1:5432 0.0.0.0:* users:(("postgres",pid=70,fd=6))\n';
+function behindPort(group: string, name = 'postgres', linesBefore = ''): Setup {
+  const stdout = `${linesBefore}LISTEN 0 244 127.0.0.1:5432 0.0.0.0:* users:(("${name}",pid=70,fd=6))\n`;
   return { commands: { [ss]: { stdout } }, files: { '/proc/70/cgroup': `0::${group}\n` } };
 }
 
@@ -46,4 +46,14 @@ it.each<[string, string, Setup]>([
   ['another machine that is gone', 'unmet-now', { it: 'tcp: "nas:2049"', silent: ['nas:2049'], isQuick: true }],
 ])('%s: %s', async (_, answer, setup) => {
   expect(await answerOf({ ...usual, ...setup })).toBe(answer);
+});
+
+it.each(['pid=1', '",pid=1,fd=1)', '",pid=1,fd=1),('])('takes no process id from the name %s', async name => {
+  expect(await answerOf({ ...usual, ...behindPort('/user.slice/session-3.scope', name) })).toBe('made-by-hand');
+});
+
+it('takes no address from the name of a process', async () => {
+  const other = 'LISTEN 0 5 127.0.0.1:8080 0.0.0.0:* users:(("a :5432 b",pid=1,fd=3))\n';
+  const setup = behindPort('/user.slice/session-3.scope', 'postgres', other);
+  expect(await answerOf({ ...usual, ...setup })).toBe('made-by-hand');
 });

@@ -37,6 +37,12 @@ test.each<[string, Record<string, string>, string, string]>([
     'met',
     'listens on port 3121; the cluster has not connected yet',
   ],
+  ...['/proc/net/tcp', '/proc/net/tcp6'].map((table): [string, Record<string, string>, string, string] => [
+    `other sockets fill more than 1 MiB of ${table}`,
+    { [table]: head + line('1F90', '0A').repeat(20_000) + line('0C31', '0A') + line('0C31', '01'), ...key },
+    'met',
+    'listens on port 3121; the cluster is connected',
+  ]),
   [
     'it does not listen',
     { '/proc/net/tcp6': head + line('0016', '0A'), ...key },
