@@ -185,9 +185,22 @@ export async function linesInOwnFile(
   const file = ownFiles[unit];
   const path = typeof file?.path === 'function' ? await file.path(files) : file?.path;
   if (file === undefined || path === undefined) return [];
-  const { exitCode, stdout } = await commands.run(['tail', '--lines=50', path], options);
-  const lines = exitCode === 0 ? linesOf(stdout).filter(line => file.isSince(line, since)) : [];
-  return lines.flatMap(line => file.form.exec(line)?.[1] ?? []);
+  const lines = linesOf(await endOfFile(path, commands, options)).slice(-50);
+  return lines.filter(line => file.isSince(line, since)).flatMap(line => file.form.exec(line)?.[1] ?? []);
+}
+
+const endBytes = 64 * 1024;
+
+/**
+ * Another user may own the folder of a log, so this uses dd, which unlike tail can refuse a link and does not wait at a
+ * FIFO. Programs do the reading, because they can be killed if the disk hangs.
+ */
+async function endOfFile(path: string, commands: LogPorts['commands'], options: CommandOptions): Promise<string> {
+  const size = await commands.run(['stat', '--format=%s', path], options);
+  if (size.exitCode !== 0) return '';
+  const part = [`skip=${Math.max(0, Number(size.stdout) - endBytes)}`, `bs=${endBytes}`, 'count=1'];
+  const end = await commands.run(['dd', `if=${path}`, 'iflag=nofollow,nonblock,skip_bytes', ...part], options);
+  return end.exitCode === 0 ? end.stdout : '';
 }
 
 /**
@@ -253,7 +266,11 @@ export function quotableWords(log: readonly string[]): string[] {
 }
 
 /** A quotation from a log begins with one of these, so that muster can keep it from other users. */
-export const logLeads = { unit: 'its last log line: ', agent: 'its agent printed: ' } as const;
+export const logLeads = {
+  unit: 'its last log line: ',
+  agent: 'its agent printed: ',
+  corosync: 'corosync logged: ',
+} as const;
 
 const longestLine = 160;
 

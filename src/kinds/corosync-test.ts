@@ -1,7 +1,7 @@
 /** Runs `corosync -t`, which reads corosync.conf as the daemon does, and decides whether the daemon would fail too. */
 import { clusterNodes, usualConf } from '../cluster/corosync-conf.ts';
 import { fromRoot } from '../cluster/log-users.ts';
-import { linesInOwnFile, ownWords } from '../cluster/logs.ts';
+import { linesInOwnFile, logLeads, ownWords } from '../cluster/logs.ts';
 import { chooseIpVersion, getCorosyncConf, installHints } from '../cluster/remedies.ts';
 import { corosync } from '../cluster/units.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
@@ -49,7 +49,8 @@ export async function testConfig(
 
   const message = reasonFrom(`${result.stderr}\n${result.stdout}`);
   const isSilent = message === '' && refusals.includes(result.exitCode);
-  return invalid(result, conf, isSilent ? await messageInLog(ports, since, signal) : message);
+  const logged = isSilent ? await messageInLog(ports, since, signal) : '';
+  return invalid(result, conf, { message: message || logged, isFromLog: logged !== '' });
 }
 
 /**
@@ -85,9 +86,16 @@ const missingFolders = [
 
 const badName = /failed to parse \w+ address '(?![\d.]+')/;
 
-function invalid({ exitCode, signal }: CommandResult, conf: ConfFile, message: string): Tested {
+interface Complaint {
+  readonly message: string;
+  /** Text from a log has to follow one of `logLeads`, which keeps it from other users. */
+  readonly isFromLog: boolean;
+}
+
+function invalid({ exitCode, signal }: CommandResult, conf: ConfFile, { message, isFromLog }: Complaint): Tested {
+  const lead = isFromLog ? `; ${logLeads.corosync}` : ': ';
   const problem = badName.test(message) ? 'has a name that does not resolve' : 'is not valid';
-  const reason = `${conf.path} ${problem}: ${message || `corosync -t ended with ${exitCode ?? signal ?? 'no status'}`}`;
+  const reason = `${conf.path} ${problem}${lead}${message || `corosync -t ended with ${exitCode ?? signal ?? 'no status'}`}`;
   if (!refusals.includes(exitCode)) return { ...unmet(reason, 'see the error: corosync -t'), isUnproved: true };
   if (noOwnNode.test(message) && conf.text !== '' && clusterNodes(conf.text).length === 0) {
     const hint = 'add a `nodelist` with the name and the addresses of each node, which corosync 3 needs';
@@ -96,15 +104,17 @@ function invalid({ exitCode, signal }: CommandResult, conf: ConfFile, message: s
 
   const missingFolder = missingFolders.map(pattern => pattern.exec(message)?.[1]).find(Boolean);
   if (missingFolder !== undefined)
-    return {
-      ...unmet(reason, `create the directory: mkdir ${shellQuote(missingFolder)}`, 'conf-lacks-file'),
-      missingFolder,
-    };
+    return { ...unmet(reason, createFolder(missingFolder, isFromLog), 'conf-lacks-file'), missingFolder };
 
   const hint = hints.find(([pattern]) => pattern.test(message))?.[1] ?? 'correct the file, and check it: corosync -t';
   if (message === '' || noOwnNode.test(message))
     return { ...unmet(reason, hint, 'conf-lacks-name'), mayLackRing: true };
   return unmet(reason, hint, reasonCodeOf(message, conf));
+}
+
+function createFolder(folder: string, isFromLog: boolean): string {
+  const words = isFromLog ? `create the directory that ${logLeads.corosync}` : 'create the directory: ';
+  return `${words}mkdir ${shellQuote(folder)}`;
 }
 
 function reasonCodeOf(message: string, conf: ConfFile): ReasonCode {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { privatePathOf, readReports, writeReports } from '../../src/report/private-logs.ts';
+import { catalogue } from '../../src/diagnose/diagnosis.ts';
+import { logRemover, privatePathOf, readReports, writeReports } from '../../src/report/private-logs.ts';
 
 const path = '/run/muster/state.json';
 const log = ['login with hunter2 refused', "store.service: Failed with result 'exit-code'."];
@@ -20,6 +21,8 @@ test.each<[string, object]>([
     { log, reason: 'store.service did not start, because it failed: login with hunter2 refused' },
   ],
   ['the last line of a prerequisite', { reason: 'store.service failed; its last log line: hunter2' }],
+  ['the output of an agent', { message: 'the start of db failed on n1: error; its agent printed: hunter2' }],
+  ['what corosync has logged about its file', { reason: 'corosync.conf is not valid; corosync logged: hunter2' }],
   ['the output of a tool', { outputs: [{ lines: ['hunter2'] }] }],
   ['the proof of a cause', { cause: { why: 'it ends', seen: 'corosync.service: hunter2' } }],
 ])('only root can read %s', async (_, document) => {
@@ -45,4 +48,10 @@ test('a copy that is cut short does not hide the report', async () => {
   await writeReports(root, path, { log });
   await root.write(privatePathOf(path), stored.get(privatePathOf(path))!.text.slice(0, -9));
   expect(await readReports(root, path)).toBe('{"log":[]}\n');
+});
+
+test('a diagnosis shows other users only names and numbers of a log line', () => {
+  const open = catalogue.flatMap(({ message, remedy }) => [message, remedy]).map(logRemover([]));
+  const places = new Set(open.flatMap(text => text.match(/(?<=\{)\w+(?=\})/g) ?? []));
+  expect([...places].sort()).toEqual(['address', 'daemon', 'file', 'id', 'other', 'own', 'path', 'unit']);
 });

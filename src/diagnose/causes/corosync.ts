@@ -1,5 +1,6 @@
 /** These causes explain why corosync does not start, does not answer, or does not find its peers. */
 import type { Evidence } from '../../cluster/evidence.ts';
+import { logLeads } from '../../cluster/logs.ts';
 import {
   addQuorumProvider,
   chooseIpVersion,
@@ -121,7 +122,7 @@ export const corosyncCauses = causes(noStart, {
     find: corosyncSays(/parse(?:r)? error|parse error in config/),
   },
   'quorum-options-refused': {
-    message: 'corosync rejects the quorum section of corosync.conf ({reason})',
+    message: `the quorum section of corosync.conf is not valid; ${logLeads.corosync}{reason}`,
     effect: 'corosync exits at startup because of these options, which corosync -t does not check',
     remedy:
       'find the options that exclude each other: man votequorum; correct the section on all nodes. With a quorum device, remove two_node',

@@ -9,6 +9,10 @@ import { plainService, plainUnit } from '../../support/unit-details.ts';
 const since = new Date('2026-11-22T11:40:46');
 const running = new AbortController().signal;
 
+function ownFile(stdout: string): Record<string, Partial<CommandResult>> {
+  return { stat: { exitCode: 0, stdout: `${stdout.length}\n` }, dd: { exitCode: 0, stdout } };
+}
+
 function answering(
   answers: Readonly<Record<string, Partial<CommandResult>>>,
   conf?: string,
@@ -144,7 +148,7 @@ test('adds the errors that pcsd wrote into a file only, of this run', async () =
     'E, [2026-11-22T11:40:48.402 #00000]    ERROR -- : Unable to start pcsd daemon ',
     '',
   ].join('\n');
-  const commands = answering({ journalctl: { exitCode: 0, stdout: 'one\n' }, tail: { exitCode: 0, stdout } });
+  const commands = answering({ journalctl: { exitCode: 0, stdout: 'one\n' }, ...ownFile(stdout) });
   expect(await lastLog(commands, { unit: 'pcsd.service', id: 'abc', since }, running)).toEqual([
     'one',
     'E, [2026-11-22T11:40:48.402 #00000]    ERROR -- : Unable to start pcsd daemon',
@@ -163,7 +167,7 @@ test.each([
     '',
   ].join('\n');
   const conf = 'logging {\n  to_syslog: no\n  to_logfile: yes\n  logfile: /var/log/cluster/corosync.log\n}\n';
-  const answers = { journalctl: { exitCode: 0, stdout: 'one\n' }, tail: { exitCode: 0, stdout } };
+  const answers = { journalctl: { exitCode: 0, stdout: 'one\n' }, ...ownFile(stdout) };
   const ports = answering(answers, conf);
   expect(await lastLog(ports, { unit: 'corosync.service', id: 'abc', since }, running)).toEqual([
     'one',
@@ -171,14 +175,14 @@ test.each([
     '[QUORUM] Quorum provider: corosync_votequorum failed to initialize.',
     '[MAIN  ] Corosync Cluster Engine exiting with status 20 at service.c:356.',
   ]);
-  expect(ports.calls).toContain('tail --lines=50 /var/log/cluster/corosync.log');
+  expect(ports.calls).toContainEqual(expect.stringContaining('dd if=/var/log/cluster/corosync.log '));
 });
 
 test('reads no file of a corosync that logs to the journal', async () => {
   const conf = 'logging {\n  to_syslog: yes\n  to_logfile: yes\n  logfile: /var/log/cluster/corosync.log\n}\n';
   const ports = answering({ journalctl: { exitCode: 0, stdout: 'one\n' } }, conf);
   await lastLog(ports, { unit: 'corosync.service', id: 'abc', since }, running);
-  expect(ports.calls.filter(call => call.startsWith('tail'))).toEqual([]);
+  expect(ports.calls.filter(call => !call.startsWith('journalctl'))).toEqual([]);
 });
 
 test('adds the errors that pacemaker_remote wrote into a file only, of this run', async () => {
@@ -190,7 +194,7 @@ test('adds the errors that pacemaker_remote wrote into a file only, of this run'
     line('11:40:47', 'error: Failed to create TLS listener: shutting down and staying down'),
     line('11:40:47', 'error: one'),
   ].join('\n');
-  const commands = answering({ journalctl: { exitCode: 0, stdout: ' error: one\n' }, tail: { exitCode: 0, stdout } });
+  const commands = answering({ journalctl: { exitCode: 0, stdout: ' error: one\n' }, ...ownFile(stdout) });
   expect(await lastLog(commands, { unit: 'pacemaker_remote.service', id: 'abc', since }, running)).toEqual([
     ' error: one',
     'error: Failed to create TLS listener: shutting down and staying down',

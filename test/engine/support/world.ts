@@ -78,7 +78,8 @@ export function createWorld(options: WorldOptions): World {
           if (world.takesAttributes && ['attrd_updater', 'crm_attribute'].includes(program))
             return world.takesAttributes(argv, options);
           if (world.toolsHang && diagnosisTools.includes(program)) return host.commands.run(hanging, options);
-          return ['journalctl', 'tail'].includes(program) ? log(world.journal) : host.commands.run(argv, options);
+          if (argv[1] === '--format=%s') return log('0');
+          return ['journalctl', 'dd'].includes(program) ? log(world.journal) : host.commands.run(argv, options);
         },
       },
     },

@@ -149,8 +149,17 @@ export const corosyncConfig = rows({ 'corosync-config': 'valid' }, [
     journal:
       '  [MAIN  ] Please migrate config file to nodelist.\n  [MAIN  ] Could not open /etc/corosync/authkey: No such file or directory\n  [MAIN  ] Corosync Cluster Engine exiting with status 8 at main.c:1401.\n',
     status: 'unmet',
-    reason: `${file} is not valid: Could not open /etc/corosync/authkey: No such file or directory`,
+    reason: `${file} is not valid; corosync logged: Could not open /etc/corosync/authkey: No such file or directory`,
     hint: 'copy /etc/corosync/authkey from another node of the cluster (owner root, mode 0400)',
+  },
+  {
+    title: 'names a missing folder only in the journal',
+    answer: { exitCode: 8 },
+    journal:
+      "  [MAIN  ] Can't open logfile '/srv/log/c.log' for reason: No such file\n  [MAIN  ] Corosync Cluster Engine exiting with status 8 at main.c:1445.\n",
+    status: 'unmet',
+    reason: `${file} is not valid; corosync logged: Can't open logfile '/srv/log/c.log' for reason: No such file`,
+    hint: 'create the directory that corosync logged: mkdir /srv/log',
   },
   {
     title: 'killed',

@@ -30,6 +30,8 @@ describe.each(suites)('why corosync of %s refuses its file is found', suite => {
   ])('%s', async (_, where) => {
     await node.write(conf, `${valid}logging {\n  to_stderr: no\n  ${where}\n}\n`);
     const { stdout, stderr } = await node.muster(['check', '--format', 'json']);
-    expect(`${stdout}${stderr}`).toMatch(/is not valid: The token timeout parameter \(1 ms\) may not be less than/);
+    expect(`${stdout}${stderr}`).toMatch(
+      /is not valid; corosync logged: The token timeout parameter \(1 ms\) may not be less than/,
+    );
   });
 });
