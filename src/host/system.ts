@@ -25,7 +25,7 @@ import { isSea } from 'node:sea';
 import { lifePath, signLine, type Sign } from '../gate/signs-of-life.ts';
 import type { Stop } from '../engine/context.ts';
 import { printable } from '../lib/terminal-text.ts';
-import type { Program } from '../ports.ts';
+import { searchPath, type Program } from '../ports.ts';
 import type { Patience } from '../systemd/systemd.ts';
 import { isBootUnit } from './boot-unit.ts';
 import { systemClock } from './clock.ts';
@@ -210,7 +210,8 @@ function protectEarlierLocks(folder: string): void {
 
 /** Runs `flock -n 3`, which exits with 0 if it took the lock, and with 1 if another process holds it. */
 async function tryLock(descriptor: number, path: string): Promise<boolean> {
-  const flock = spawn('flock', ['-n', '3'], { cwd: '/', stdio: ['ignore', 'ignore', 'ignore', descriptor] });
+  const env = { PATH: searchPath.join(':') };
+  const flock = spawn('flock', ['-n', '3'], { cwd: '/', env, stdio: ['ignore', 'ignore', 'ignore', descriptor] });
   const [code] = (await once(flock, 'exit').catch((cause: unknown) => {
     throw new Error(`the lock ${path} cannot be tried: the program flock (util-linux) could not be run`, { cause });
   })) as [number | null];

@@ -1,6 +1,6 @@
 /** units/muster-guard itself, as a shell runs it: killed at each command, and with the power gone at each. */
 import { spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import {
@@ -285,4 +285,12 @@ it('refuses a word that it does not know', () => {
   const node = machine(unclean);
   expect(node.run('stop')).toBe(1);
   expect(node.content()).toEqual(unclean);
+});
+
+it('lets no other user write its record, whatever the umask', () => {
+  const root = temporaryFolder();
+  const folder = join(root, 'guard');
+  const env = { PATH: '/usr/bin:/bin', MUSTER_GUARD_FOLDER: folder, MUSTER_GUARD_OWN_STOP: join(root, 'own-stop') };
+  spawnSync('/bin/sh', ['-c', 'umask 0; exec /bin/sh "$0" running', program], { env });
+  expect([folder, join(folder, 'running')].map(path => statSync(path).mode & 0o777)).toEqual([0o755, 0o644]);
 });

@@ -2,7 +2,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, closeSync, openSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { acquireLock } from '../../../src/host/system.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
@@ -27,6 +27,16 @@ describe('the lock', () => {
     const third = await acquireLock(path, 'pid 3');
     expect([third.acquired, readFileSync(path, 'utf8')]).toEqual([true, 'pid 3']);
     if (third.acquired) third.release();
+  });
+
+  it('takes no flock from the PATH of the caller', async () => {
+    const folder = temporaryFolder();
+    writeFileSync(join(folder, 'flock'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
+    vi.stubEnv('PATH', folder);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const lock = await acquireLock(join(folder, 'lock'), 'us');
+    expect(lock.acquired).toBe(true);
+    if (lock.acquired) lock.release();
   });
 
   it('dies with its holder, however that dies, and its last words do not stop anybody', async () => {
