@@ -99,6 +99,7 @@ describe('a node that boots with late prerequisites', () => {
     const [, path = '', dropIn = ''] = /```ini\n# (\S+)\n(.*?)```/s.exec(page) ?? [];
     await node.write(path, dropIn);
     await node.execChecked(['mkdir', '-p', '/var/lib/prometheus/node-exporter']);
+    await node.execChecked(['sh', '-ec', /```\n(install -d .*?)```/s.exec(page)?.[1] ?? 'false']);
     await node.poweroff();
     await node.boot();
     await awaitBootRun(node);
