@@ -19,7 +19,10 @@ import { endBootRun } from './take-lock.ts';
 /** The outcomes of `muster up` after which an administrator has to act. */
 const needsSomebody: ReadonlySet<Outcome> = new Set<Outcome>(['failed', 'held', 'broken']);
 
-/** Writes a bad outcome of a boot on the console, because an administrator there cannot see the journal. */
+/**
+ * Writes a bad outcome of a boot on the console, because an administrator there cannot see the journal. A quoted log
+ * line stays in the text, because users of this node cannot read the console as they can a report.
+ */
 export async function alertConsole(
   { atBoot, system }: Operator,
   { outcome, reason, advice }: RunResult,

@@ -59,7 +59,10 @@ export async function checkAgents(node: BootNode): Promise<Result[]> {
   return found;
 }
 
-/** Some agents write files even while they validate. As nobody, with the right to read, they can change nothing. */
+/**
+ * Some agents write files even while they validate, so they run as the user nobody. They can still read every file, use the
+ * network, and write wherever that user may, such as in /tmp.
+ */
 const readOnly = [
   ...['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups', '--no-new-privs'],
   ...['--inh-caps=+dac_read_search', '--ambient-caps=+dac_read_search', 'env', `CIB_file=${cibPath}`],
