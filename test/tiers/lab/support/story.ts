@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { nodeFolder, type LabNode } from '../../../harnesses/lab/lab-node.ts';
 
 /** The clock of systemd's monotonic times, in milliseconds. */
@@ -55,7 +56,11 @@ export async function startsOfAll(node: LabNode, units: readonly string[]): Prom
 }
 
 async function readJournal(node: LabNode, options: readonly string[]): Promise<string> {
-  if (await node.isRunning()) await node.exec(['journalctl', '--sync']);
+  const isRunning = await node.isRunning();
+  if (isRunning) await node.exec(['journalctl', '--sync']);
   const folder = `${nodeFolder(node.name)}/root/var/log/journal`;
-  return await node.box.runChecked(['journalctl', `--directory=${folder}`, '--boot', '--no-pager', ...options]);
+  const journalctl = ['journalctl', '--boot', '--no-pager', ...options];
+  if (existsSync(node.box.path(folder))) return await node.box.runChecked([...journalctl, `--directory=${folder}`]);
+  // A volatile journal ends with the boot.
+  return isRunning ? await node.execChecked(journalctl) : '';
 }

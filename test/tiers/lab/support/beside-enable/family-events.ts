@@ -1,5 +1,6 @@
 /** The main events of a node, with the tools of its own system. */
 import { expect } from 'vitest';
+import { patience, poll } from '../../../../harnesses/lab/poll.ts';
 import type { Family } from '../families.ts';
 import { findingsOf } from '../site.ts';
 import { startInOrder } from './checks.ts';
@@ -32,6 +33,11 @@ const followAdviceToStop: Step = async (node, way) => {
 };
 
 const advisesCrmsh: Step = withMuster(async node => {
+  await poll(
+    'muster has ended',
+    patience,
+    async () => (await node.unit('muster.service')).activeState !== 'activating',
+  );
   expect((await node.muster(['status'])).stdout).toContain('crm cluster enable');
   expect((await node.muster(['plan'])).stdout).toContain('crm cluster enable');
 
