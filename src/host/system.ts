@@ -132,8 +132,8 @@ export function notifier(environment: NodeJS.ProcessEnv, program = 'systemd-noti
   const env = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', NOTIFY_SOCKET };
   const options = { cwd: '/', env, stdio: 'ignore', timeout: notifyLimit, killSignal: 'SIGKILL' } as const;
   // muster runs systemd-notify, because Node cannot open a Unix datagram socket and systemd 252 has no OpenFile= to
-  // pass one. From version 246 on, systemd-notify waits until systemd has identified the sender, so the message is not
-  // lost.
+  // pass one. No message is lost: from version 246 on systemd-notify waits until systemd has identified the sender,
+  // and before that CAP_SYS_ADMIN lets it send in muster's name.
   const notify = async (assignments: readonly string[]) => once(spawn(program, assignments, options), 'exit');
   return async assignments => {
     await notify(assignments).catch(() => undefined);

@@ -37,6 +37,9 @@ done
 rm -f $root/etc/hostname $root/etc/resolv.conf
 touch $root/etc/{resolv.conf,fstab,.updated} $root/var/.updated
 tr -d - </proc/sys/kernel/random/uuid >$root/etc/machine-id
-# One scenario boots with SELinux, and an emulated processor would need long to label the files.
+# One scenario boots with SELinux, and an emulated processor would need long to build the policy and to label the files.
+# Debian's policy does not let corosync 3 start, with or without muster.
+echo '(typepermissive corosync_t) (typepermissive pacemaker_t)' >$root/root/cluster.cil
+chroot $root semodule --noreload --install /root/cluster.cil
 chroot $root setfiles -F /etc/selinux/default/contexts/files/file_contexts /
 mke2fs -q -t ext4 -E lazy_itable_init=0 -d $root "$disk" 2G >/dev/null
