@@ -1,7 +1,9 @@
 import type { EventSink } from '../engine/event.ts';
+import { Journal } from '../report/live/journal.ts';
 import { startLive } from '../report/live/live.ts';
 import { openScreen } from '../report/live/screen.ts';
-import { createJournalLines, createProgressLines } from '../report/phrases/journal.ts';
+import { createProgressLines } from '../report/phrases/journal.ts';
+import type { Report } from '../report/report.ts';
 import { fitted, type Call } from './context.ts';
 
 export interface ProgressOutput {
@@ -13,9 +15,9 @@ export interface ProgressOutput {
 
 /**
  * Shows the progress of a run on stderr. A terminal gets a display that is redrawn in place; the journal, a pipe or a
- * file gets lines.
+ * file gets lines. `earlier` is the report of the attempt before, whose facts the journal has already.
  */
-export function startProgress(call: Call): ProgressOutput {
+export function startProgress(call: Call, earlier?: Report): ProgressOutput {
   const { console, options } = call;
   const { err, errIsJournal, errIsTerminal } = console;
 
@@ -25,11 +27,16 @@ export function startProgress(call: Call): ProgressOutput {
     return startLive({ screen: openScreen(err), write: err, style, clock: call.host.clock });
   }
 
-  const linesOf = errIsJournal ? createJournalLines() : createProgressLines({ utf8: call.style.utf8 });
+  const write = (lines: readonly string[]) => {
+    const shown = options.quiet ? [] : lines.flatMap(line => fitted(line, console));
+    if (shown.length > 0) err(`${shown.join('\n')}\n`);
+  };
+  const journal = errIsJournal ? new Journal({ write, clock: call.host.clock, earlier }) : undefined;
+  const linesOf = createProgressLines({ utf8: call.style.utf8 });
   const sink: EventSink = event => {
     if (options.verbose) err(`${JSON.stringify(event)}\n`);
-    const lines = options.quiet ? [] : linesOf(event).flatMap(line => fitted(line, console));
-    if (lines.length > 0) err(`${lines.join('\n')}\n`);
+    if (journal) journal.sink(event);
+    else write(linesOf(event));
   };
-  return { sink, err, close: () => Promise.resolve() };
+  return { sink, err, close: () => Promise.resolve(journal?.close()) };
 }

@@ -104,7 +104,7 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
   const identity = { ...system.identity(), ...(attempt && { attempt }) };
   if (attempt) letBootEnd(ports);
 
-  const progress = startProgress(given);
+  const progress = startProgress(given, attempt && earlier?.report);
   const call = new Call(withConsole(given, { err: progress.err }), options);
   const outputs = new RunOutputs(call, config, ports, progress);
   const follower = new FileFollower(call, file.sources);

@@ -116,6 +116,8 @@ interface Events {
    * settings.
    */
   'config-kept': { reason: string; problems: readonly string[] };
+  /** At boot the deadline has passed without a required prerequisite, and this run waits as long again. */
+  'deadline-renewed': object;
   /**
    * systemd has queued jobs that must end before the cluster's units can start. The event comes again when the list
    * changes.

@@ -78,3 +78,15 @@ export function withRelaxedTimeouts(config: Config, run: RunSettings): Config {
   );
   return { ...config, deadline: Math.max(config.deadline, leastDeadline), prerequisites };
 }
+
+/** After `systemctl daemon-reload`, systemd gives muster.service one hour, and that has to cover the start too. */
+const longestWait: Milliseconds = 50 * 60_000;
+
+/**
+ * True if a restarted run may wait for one more deadline. So each attempt waits up to twice as long as all before it.
+ */
+export function mayRenew(context: RunContext, renewedBy: Milliseconds): boolean {
+  const { config, identity, progress } = context;
+  if (!isRestarted(context) || !progress.isUntouched) return false;
+  return renewedBy + 2 * config.deadline <= Math.min(longestWait, 2 * (identity.attempt?.triedMs ?? 0));
+}

@@ -61,6 +61,8 @@ export interface RunState {
   readonly gateBlockedBy: readonly string[];
   /** The time at which muster last began to retry the start of the cluster. The deadline counts from then. */
   readonly retriedAt?: Milliseconds;
+  /** The time at which the deadline last began anew in a long wait at boot. */
+  readonly renewedAt?: Milliseconds | undefined;
   readonly gatePassedAt?: Milliseconds | undefined;
   /** The time at which the pause after a crash ends. */
   readonly pausedUntil?: Milliseconds;
@@ -114,8 +116,8 @@ export function eventsOf(state: RunState): RunEvent[] {
 }
 
 /** Returns the time at which the deadline of the current attempt passes. */
-export function deadlineOf({ run, retriedAt, pausedUntil }: RunState): Milliseconds {
-  return (retriedAt ?? pausedUntil ?? run?.at ?? 0) + (run?.deadline ?? 0);
+export function deadlineOf({ run, renewedAt, retriedAt, pausedUntil }: RunState): Milliseconds {
+  return (renewedAt ?? retriedAt ?? pausedUntil ?? run?.at ?? 0) + (run?.deadline ?? 0);
 }
 
 function runChanges(state: RunState, event: RunEvent): Partial<RunState> {
@@ -146,6 +148,8 @@ function runChanges(state: RunState, event: RunEvent): Partial<RunState> {
       return { gatePassedAt: at, gateBlockedBy: [], staggeredUntil: undefined, waitEndedAt };
     case 'stack-paused':
       return { pausedUntil: at + event.delay };
+    case 'deadline-renewed':
+      return { renewedAt: at };
     case 'stack-staggered':
       return { staggeredUntil: at + event.delay };
     case 'stack-settling':
@@ -226,7 +230,14 @@ function retried(state: RunState, at: Milliseconds): Partial<RunState> {
   const again = (row: PrerequisiteState) => (row.status === 'skipped' ? row : plannedPrerequisite(row.planned, at));
   const prerequisites = byName(state.prerequisites.rows().map(again));
   const times = { gatePassedAt: undefined, staggeredUntil: undefined, waitEndedAt: undefined, settlesAt: undefined };
-  return { ...times, retriedAt: at, cluster: undefined, services: byUnit(services), prerequisites };
+  return {
+    ...times,
+    retriedAt: at,
+    renewedAt: undefined,
+    cluster: undefined,
+    services: byUnit(services),
+    prerequisites,
+  };
 }
 
 export type PrerequisiteEvent = EventOf<`prerequisite-${string}`>;

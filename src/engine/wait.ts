@@ -19,7 +19,7 @@ import { failedBy, type Blocker, type Ending } from './ending.ts';
 import { PeerFollower } from './follow-peers.ts';
 import { blockedEnding, type Gate } from './gate.ts';
 import { isOpen, isUnmet, type WaitDecision, type WaitStatuses, type Unmet } from './decide-wait.ts';
-import { changedFixedKeys, reload, withRelaxedTimeouts } from './run-config.ts';
+import { changedFixedKeys, mayRenew, reload, withRelaxedTimeouts } from './run-config.ts';
 import type { StopOrders } from './stop-orders.ts';
 import type { Verification } from './verify.ts';
 import { Watchlist } from './watchlist.ts';
@@ -73,6 +73,9 @@ export class Waits {
    * crash does not count.
    */
   #spent: Milliseconds = 0;
+  /** The time by which this run has extended its deadline. */
+  #renewedBy: Milliseconds = 0;
+  #lacksRequired = false;
   /** The unmet prerequisites that were last reported, so that the same list is not reported twice. */
   #reportedNames = '';
   /** The blocking systemd jobs that were last reported, so that the same list is not reported twice. */
@@ -98,7 +101,7 @@ export class Waits {
     try {
       for (;;) {
         this.queue.startWaiting();
-        const result = await this.#untilOpen(gate, began + this.#context.config.deadline - this.#spent);
+        const result = await this.#untilOpen(gate, began);
         if (result.is !== 'reloaded') return result;
       }
     } finally {
@@ -125,7 +128,7 @@ export class Waits {
    * Waits for the prerequisites, the pause after a crash, systemd's jobs ahead of the cluster, and the random delay
    * `stack.stagger`. After any change it checks all of them again.
    */
-  async #untilOpen(gate: Gate, deadlineAt: Milliseconds): Promise<WaitResult | Reloaded> {
+  async #untilOpen(gate: Gate, began: Milliseconds): Promise<WaitResult | Reloaded> {
     const context = this.#context;
     const { config, ports } = context;
     const isFirst = !this.#passed;
@@ -141,6 +144,7 @@ export class Waits {
       const early = this.#obeyOrders() ?? this.#resultFromUnits();
       if (early) return early;
 
+      const deadlineAt = this.#deadlineAt(began);
       const { verdict, statuses } = this.#decideAtTheGate(prerequisites, deadlineAt);
       if (isUnmet(verdict)) return { is: 'ended', ending: this.#unmetAtTheGate(verdict, statuses) };
       const wakeAt = this.#wakeAt(verdict);
@@ -168,6 +172,21 @@ export class Waits {
     }
   }
 
+  /**
+   * Returns the time at which the wait that `began` then ends. In a long wait at boot the deadline begins anew, because
+   * systemd logs six lines for each restart of muster.service.
+   */
+  #deadlineAt(began: Milliseconds): Milliseconds {
+    const { config, ports, emit } = this.#context;
+    const deadlineAt = began + config.deadline + this.#renewedBy - this.#spent;
+    const isRenewed =
+      this.#lacksRequired && ports.clock.now() >= deadlineAt && mayRenew(this.#context, this.#renewedBy);
+    if (!isRenewed) return deadlineAt;
+    this.#renewedBy += config.deadline;
+    emit({ type: 'deadline-renewed' });
+    return deadlineAt + config.deadline;
+  }
+
   /** Returns a result if somebody has started, masked or stopped the cluster's units, so that waiting is pointless. */
   #resultFromUnits(): WaitResult | undefined {
     const { config, unitStates } = this.#context;
@@ -188,6 +207,7 @@ export class Waits {
     const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited, this.#peers);
     this.#peers.watchIf(optional.some(({ name }) => isOpen(statuses.get(name)?.is)));
     this.#peers.giveUpIfDue(lastFirst, statuses);
+    this.#lacksRequired = lastFirst.some(({ name, required }) => required && isOpen(statuses.get(name)?.is));
     this.queue.doom = doomOf(lastFirst, statuses, this.watchlist);
     if (verdict.is === 'waiting' && this.#passed) this.#reportWait(corosync, awaited, statuses);
     return { verdict, statuses };

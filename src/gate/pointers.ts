@@ -26,21 +26,23 @@ export type PointerPorts = Pick<Ports, 'files' | 'commands'>;
 export async function pointToMuster(fact: string, units: readonly string[], ports: PointerPorts): Promise<void> {
   // crmsh and Ansible send no stop to an inactive unit, so their stop does not end a wait.
   const toEnd = fact === waitsFact ? 'To keep the cluster down: muster down\n' : '';
-  await ports.files
-    .write(loginMessagePath, `${fact}.\nTo see why: muster status\n${toEnd}`, 0o644)
-    .catch(() => undefined);
+  const message = `${fact}.\nTo see why: muster status\n${toEnd}`;
+  // An earlier attempt of this boot may have said the same.
+  if ((await ports.files.read(loginMessagePath).catch(() => undefined)) === message) return;
+  await ports.files.write(loginMessagePath, message, 0o644).catch(() => undefined);
+
+  const daemons = [corosync, pacemaker, pacemakerRemote].filter(daemon => units.includes(daemon));
   // The command comes first, because `systemctl status` cuts a line at the width of the terminal.
-  const line = `see: muster status (${fact})`;
-  for (const unit of [corosync, pacemaker, pacemakerRemote].filter(daemon => units.includes(daemon)))
-    await logAbout(unit, line, ports).catch(() => undefined);
+  if (daemons.length > 0) await logAbout(daemons, `see: muster status (${fact})`, ports).catch(() => undefined);
 }
 
 /**
- * Logs a message with the field OBJECT_SYSTEMD_UNIT. `systemctl status UNIT` shows such messages if root has logged
- * them.
+ * Logs one message with a field OBJECT_SYSTEMD_UNIT for each unit. `systemctl status UNIT` shows such messages if root
+ * has logged them.
  */
-async function logAbout(unit: string, message: string, { files, commands }: PointerPorts): Promise<void> {
-  const fields = [`MESSAGE=${message}`, 'PRIORITY=5', 'SYSLOG_IDENTIFIER=muster', `OBJECT_SYSTEMD_UNIT=${unit}`];
+async function logAbout(units: readonly string[], message: string, { files, commands }: PointerPorts): Promise<void> {
+  const about = units.map(unit => `OBJECT_SYSTEMD_UNIT=${unit}`);
+  const fields = [`MESSAGE=${message}`, 'PRIORITY=5', 'SYSLOG_IDENTIFIER=muster', ...about];
   await files.write(entryPath, `${fields.join('\n')}\n`);
   await commands.run(['logger', `--journald=${entryPath}`], { timeout, signal: new AbortController().signal });
   await files.remove(entryPath);

@@ -245,7 +245,8 @@ function notUpByState(state: UnitState): Observation | undefined {
   if (activeState === 'activating' && restartIsDue(state)) return undefined;
 
   const seeUnit = `see what it is doing: systemctl status ${shellQuote(name)}`;
-  if (activeState === 'activating') return unmet(`${name} is starting (${subState})`, seeUnit);
+  if (activeState === 'activating')
+    return unmet(`${name} is starting${subState === 'start' ? '' : ` (${subState})`}`, seeUnit);
   if (activeState === 'deactivating') return unmet(`${name} is stopping (${subState})`, seeUnit);
   if (activeState === 'maintenance') return unmet(`${name} is ${stateOf(state)}`);
   if (!isDown(state) || !startIsQueued(state)) return undefined;

@@ -54,7 +54,7 @@ describe('the JUnit file', () => {
     });
     const failure = suite(report, 'run')?.children.find(({ tag }) => tag === 'testcase')?.children[0];
     expect(failure?.attributes['message']).toBe(report.reason);
-    expect(failure?.text).toContain('\n    nc -vz 10.9.0.1 3260\nto do: muster tries again by itself');
+    expect(failure?.text).toContain('\n    nc -vz 10.9.0.1 3260\nmuster tries again by itself');
   });
 
   test('does not fail for what nobody looked at', () => {

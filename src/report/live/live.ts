@@ -6,7 +6,7 @@ import { joinNames } from '../../lib/text.ts';
 import type { Clock } from '../../ports.ts';
 import { Page } from '../text/layout.ts';
 import { foldLine } from '../text/steps.ts';
-import { isLeftToTheReport, narrate, type Line } from '../phrases/journal.ts';
+import { isLeftToTheReport, narrate, withAdvice, type Line } from '../phrases/journal.ts';
 import { severityTones } from '../phrases/outcome.ts';
 import { liveFrame, type FrameStyle } from './frame.ts';
 import type { Screen } from './screen.ts';
@@ -90,7 +90,7 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
       const before = state;
       state = apply(state, event);
       if (event.type === 'run-started') offset = clock.now() - event.at;
-      narrated.push({ event, lines: narrate(event, before, state) });
+      narrated.push({ event, lines: withAdvice(event, narrate(event, before, state)) });
       drawSoon();
     },
     err(text) {

@@ -1,7 +1,7 @@
-/** Turns the events of a run into lines for the journal, plain output and the live view. */
+/** Puts each event of a run into words, for the journal, plain output and the live view. */
 import { noCause } from '../../cluster/evidence.ts';
 import { corosync } from '../../cluster/units.ts';
-import type { RunEvent, SkipCause } from '../../engine/event.ts';
+import type { AnnouncedPrerequisite, RunEvent, SkipCause } from '../../engine/event.ts';
 import {
   apply,
   initialState,
@@ -14,11 +14,12 @@ import {
   type ServiceState,
 } from '../../engine/state.ts';
 import { withinDeadline } from '../../engine/wait.ts';
+import type { Observation } from '../../kinds/condition.ts';
 import { hasCommand } from '../../lib/advice.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { count, joinNames, mostNamed, times } from '../../lib/text.ts';
 import { factOf } from '../../systemd/failures.ts';
-import { clean, prefixed, present, safeLine, timed } from '../text/layout.ts';
+import { clean, prefixed, present, timed } from '../text/layout.ts';
 import { logSteps } from '../text/steps.ts';
 import { describeAttempt, describeCluster, outcomeMeaning, stopMeaning, toneOf, withCode } from './outcome.ts';
 import { forCorosync, gateWords, isAtTheGate } from './run.ts';
@@ -39,6 +40,8 @@ export interface Line {
   readonly level: 'info' | 'warning' | 'error';
   /** The text may still hold control characters, so pass it through safeLine() before printing it. */
   readonly text: string;
+  /** What to do about the fact in `text`. */
+  readonly advice?: string;
 }
 
 /** Returns a function that turns the events of one run into lines. It must get every event, in order. */
@@ -47,17 +50,8 @@ export function createNarrator(): (event: RunEvent) => Line[] {
   return event => {
     const before = state;
     state = apply(before, event);
-    return narrate(event, before, state);
+    return withAdvice(event, narrate(event, before, state));
   };
-}
-
-/** The journal reads the priority of a line on stderr from these prefixes, and removes them. See sd-daemon(3). */
-const prefixes = { info: '<6>', warning: '<4>', error: '<3>' };
-
-/** Returns a function that turns the events of one run into lines for the journal, without line feeds. */
-export function createJournalLines(): (event: RunEvent) => string[] {
-  const narrate = createNarrator();
-  return event => narrate(event).map(({ level, text }) => prefixes[level] + safeLine(text));
 }
 
 /** Returns a function that turns the events of one run into lines for a pipe or a file. */
@@ -92,18 +86,32 @@ function say(level: Line['level'], ...texts: (string | false)[]): Line[] {
   return present(...texts).map(text => ({ level, text }));
 }
 
+function sayWithAdvice(level: Line['level'], text: string, advice = ''): Line[] {
+  return [{ level, text, advice }];
+}
+
 /**
- * Returns log lines that state a fact and advise what to do. Advice with a command gets its own `to do:` lines, and
- * other advice is appended to the fact.
+ * Spells out the advice of an event's lines. A prerequisite's hint without a command is appended to its fact, and other
+ * advice gets lines of its own.
  */
-function sayWithAdvice(level: Line['level'], fact: string, advice = ''): Line[] {
-  return hasCommand(advice) ? say(level, fact, ...logSteps(advice)) : say(level, fact + prefixed('; ', advice));
+export function withAdvice(event: RunEvent, lines: readonly Line[]): Line[] {
+  const subject = 'name' in event ? event.name : '';
+  return lines.flatMap(({ level, text, advice = '' }) => {
+    if (subject !== '' && !hasCommand(advice)) return say(level, text + prefixed('; ', advice));
+    return say(level, text, ...logSteps(advice, subject));
+  });
+}
+
+/** Returns the time of the boot's first attempt, on the clock of this run's events. */
+export function beginOf({ run }: RunState): Milliseconds {
+  return (run?.at ?? 0) - (run?.attempt?.triedMs ?? 0);
 }
 
 type EventOf<Type extends RunEvent['type']> = Extract<RunEvent, { type: Type }>;
 
-function prerequisiteLines(event: PrerequisiteEvent, before: RunState, { prerequisites, run }: RunState): Line[] {
+function prerequisiteLines(event: PrerequisiteEvent, before: RunState, after: RunState): Line[] {
   const { name } = event;
+  const { prerequisites, run } = after;
   const [was, row] = [before.prerequisites.get(name), prerequisites.get(name)];
   if (!was || !row) return [];
 
@@ -113,7 +121,7 @@ function prerequisiteLines(event: PrerequisiteEvent, before: RunState, { prerequ
     case 'prerequisite-observed':
       return observedLines(event, was, row);
     case 'prerequisite-met':
-      return metLines(event, row, run?.at ?? 0);
+      return metLines(event, row, after);
     case 'prerequisite-lost':
       return lostLines(event, row);
     case 'prerequisite-broken':
@@ -139,13 +147,19 @@ function observedLines(
 
   const suppressed = was.told.untold;
   const changes = suppressed > 0 ? ` (and ${count(suppressed, 'change')} since the last such line)` : '';
-  const phase = status === 'unknown' ? status : phases.prerequisite;
-  return sayWithAdvice('info', `${name}: ${phase}: ${reason}${changes}`, row.observation?.hint);
+  return sayWithAdvice('info', unmetWords(name, { status, reason }) + changes, row.observation?.hint);
 }
 
-function metLines({ name, at }: EventOf<'prerequisite-met'>, row: PrerequisiteState, startedAt: Milliseconds): Line[] {
+export function unmetWords(name: string, { status, reason }: Observation): string {
+  return `${name}: ${status === 'unknown' ? status : phases.prerequisite}: ${reason}`;
+}
+
+function metLines({ name, at }: EventOf<'prerequisite-met'>, row: PrerequisiteState, state: RunState): Line[] {
   if (row.losses.untold > 0) return [];
-  const when = settledWords('met', at - startedAt, at - (row.watchedAt ?? at));
+  const elapsed = at - beginOf(state);
+  // The wait of a later attempt has begun with the boot.
+  const waited = state.run?.attempt ? elapsed : at - (row.watchedAt ?? at);
+  const when = settledWords('met', elapsed, waited);
   return say('info', `${name}: ${when.join(', ')}${prefixed(': ', row.observation?.reason)}`);
 }
 
@@ -171,7 +185,7 @@ function lateLines(event: EventOf<'prerequisite-late'>, row: PrerequisiteState, 
   };
   const limit = limits[event.limit] || limits.deadline;
 
-  const fact = `${event.name}: late${optionalMark(row)}: not met ${limit}; ${last}`;
+  const fact = `${event.name}: not met ${limit}${optionalMark(row)}; ${last}`;
   return sayWithAdvice(levelOf(row), fact, hintToRepeat(row));
 }
 
@@ -205,7 +219,7 @@ function serviceLines(event: ServiceEvent, before: RunState, after: RunState): L
   const [was, row] = [before.services.get(unit), after.services.get(unit)];
   if (!was || !row) return [];
 
-  const at = formatDuration(event.at - (after.run?.at ?? 0));
+  const at = formatDuration(event.at - beginOf(after));
   const last = row.attempts.at(-1);
   const took = last ? formatDuration(event.at - last.requestedAt) : '0';
 
@@ -276,7 +290,7 @@ function runLines(event: WholeRunEvent, before: RunState, after: RunState): Line
     }
     case 'finding': {
       const { code, severity, message, remedy } = event.finding;
-      return say(severity === 'note' ? 'info' : severity, `finding ${code}: ${message}`, ...logSteps(remedy));
+      return sayWithAdvice(severity === 'note' ? 'info' : severity, `finding ${code}: ${message}`, remedy);
     }
     case 'config-reloaded':
       return say('info', reloadWords(event, before.run?.deadline ?? event.deadline));
@@ -285,6 +299,8 @@ function runLines(event: WholeRunEvent, before: RunState, after: RunState): Line
         event.problems.length > 0 ? 'error' : 'warning',
         `the changed file does not apply to this run: ${event.reason}`,
       );
+    case 'deadline-renewed':
+      return [];
     case 'gate-blocked':
       return say('info', event.jobs.length > 0 && `all prerequisites are met; ${queueWords(event.jobs)}`);
     case 'gate-passed':
@@ -313,12 +329,12 @@ function runLines(event: WholeRunEvent, before: RunState, after: RunState): Line
       return [...say('error', `diagnosis: ${found}`), ...say('info', `checked: ${states}; details: muster report -v`)];
     }
     case 'run-held':
-      return say('warning', `held: ${event.reason}`, ...logSteps(event.advice));
+      return sayWithAdvice('warning', `held: ${event.reason}`, event.advice);
     case 'run-ended': {
       const { at, outcome, reason, advice } = event;
-      const took = formatDuration(at - (before.run?.at ?? 0));
+      const took = formatDuration(at - beginOf(before));
       const level = ({ good: 'info', doubtful: 'warning', bad: 'error', none: 'info' } as const)[toneOf(outcome)];
-      return say(level, `${outcome} after ${took}: ${reason || outcomeMeaning[outcome]}`, ...logSteps(advice));
+      return sayWithAdvice(level, `${outcome} after ${took}: ${reason || outcomeMeaning[outcome]}`, advice);
     }
   }
 }
@@ -339,19 +355,31 @@ function waitWords({ run, prerequisites, services }: RunState): string {
   if (services.rows().some(({ unit, foundActive }) => foundActive && unit !== 'pcsd.service'))
     return `checking ${count(planned.length, 'prerequisite')} once, without waiting`;
 
-  const first = planned.filter(isForCorosync).map(({ name, description, text, timeout, required }) => {
-    return name + inBrackets([described(description, text) + timed(', at most ', timeout), ...marksOf({ required })]);
-  });
+  const { trigger = 'manual', deadline = 0 } = run ?? {};
+  const awaited = planned.filter(isForCorosync);
+  const isEndless = trigger !== 'manual' && awaited.some(({ required }) => required);
+  const first = awaited.map(one => awaitedWords(one, isEndless ? limitAtBoot(one, deadline) : one.timeout));
   const units = joinNames([...new Set(planned.flatMap(({ requiredBy }) => requiredBy))], mostNamed);
   const later = prefixed(`; ${count(planned.length - first.length, 'more prerequisite')} only for `, units);
   if (first.length === 0) return `nothing to wait for before corosync${later}`;
 
-  const limit = formatDuration(run?.deadline ?? 0);
-  return `waiting at most ${limit} until all of these are met: ${joinNames(first, mostAwaited)}${later}`;
+  const names = joinNames(first, mostAwaited) + later;
+  if (isEndless) return `waiting, with no limit at boot, for ${names}`;
+  return `waiting at most ${formatDuration(deadline)} until all of these are met: ${names}`;
 }
 
-function gatePassedWords({ run, prerequisites }: RunState): string {
-  const all = prerequisites.rows();
+function limitAtBoot({ required, timeout }: AnnouncedPrerequisite, deadline: Milliseconds): Milliseconds | undefined {
+  return required ? undefined : Math.min(timeout ?? Infinity, deadline);
+}
+
+function awaitedWords(planned: AnnouncedPrerequisite, limit: Milliseconds | undefined): string {
+  const { name, kind, description, text, required } = planned;
+  const what = described(description, kind === 'corosync-config' ? 'a valid corosync.conf' : text);
+  return name + inBrackets([what + timed(', at most ', limit), ...marksOf({ required })]);
+}
+
+function gatePassedWords(state: RunState): string {
+  const all = state.prerequisites.rows();
   const rows = all.filter(isAtTheGate);
   if (rows.length === 0) return `nothing to wait for${all.length === 0 ? '' : ' before corosync'}`;
 
@@ -360,7 +388,7 @@ function gatePassedWords({ run, prerequisites }: RunState): string {
     required,
     met: status === 'met',
     skipped: status === 'skipped',
-    at: since - (run?.at ?? 0),
+    at: since - beginOf(state),
   }));
   return gateWords(settled, ` prerequisites${rows.length < all.length ? forCorosync : ''}`);
 }

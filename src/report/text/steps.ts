@@ -48,15 +48,21 @@ function commandLines(command: string, indent: number, columns: number): string[
 }
 
 /**
- * Splits advice into lines for a log, without wrapping them, because the log viewer decides the width. Each step begins
- * with `to do:`, so that a search finds them all.
+ * Splits advice into lines for a log, without wrapping them, because the log viewer decides the width. `subject` names
+ * the prerequisite that the advice is about.
  */
-export function logSteps(advice: string): string[] {
-  return stepsOf(advice).flatMap(step => {
-    const [lone, ...more] = step.text === '' ? step.commands : [];
-    if (lone !== undefined && more.length === 0) return `to do: ${lone}`;
-    return [`to do: ${leadOf(step)}`, ...step.commands.map(command => ' '.repeat(narrowIndent) + command)];
-  });
+export function logSteps(advice: string, subject = ''): string[] {
+  return stepsOf(advice).flatMap(step => logStep(step, subject));
+}
+
+/** Only a step with a command says `to do:`, because the others are mostly explanations. */
+export function logStep(step: AdviceStep, subject = ''): string[] {
+  const lead = subject === '' ? '' : `${subject}: `;
+  const [first, ...more] = step.commands;
+  if (first === undefined) return [lead + step.text];
+  if (step.text === '' && more.length === 0) return [`${lead}to do: ${first}`];
+  const label = /^(?:to|then)\b/.test(step.text) ? '' : 'to do: ';
+  return [lead + label + leadOf(step), ...step.commands.map(command => ' '.repeat(narrowIndent) + command)];
 }
 
 /** Breaks a line of a message at blanks if it is too long for a terminal. Its commands get lines of their own. */

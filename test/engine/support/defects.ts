@@ -222,6 +222,7 @@ const atAnyTime: readonly RunEvent['type'][] = [
   'finding',
   'config-kept',
   'gate-blocked',
+  'deadline-renewed',
   'stack-paused',
   'stack-staggered',
   'stack-settling',

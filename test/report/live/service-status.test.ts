@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { RunEvent } from '../../../src/engine/event.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { createStatusNotifier, statusLine } from '../../../src/report/live/service-status.ts';
-import { createJournalLines } from '../../../src/report/phrases/journal.ts';
+import { narrated } from '../support/narrated.ts';
 import { describeNow } from '../../../src/report/phrases/run.ts';
 import * as runs from '../support/runs.ts';
 import { fold, prerequisite, stream } from '../support/stream.ts';
@@ -216,10 +216,10 @@ describe('what systemd is told of a run', () => {
 it('says that a node is held before pcsd is started, which may take its time', () => {
   const events = runs.heldBoot();
   const begun = events.slice(0, events.findIndex(({ type }) => type === 'service-requested') + 1);
-  expect(begun.flatMap(createJournalLines()).slice(1)).toMatchInlineSnapshot(`
+  expect(narrated(begun).slice(1)).toMatchInlineSnapshot(`
     [
       "<4>held: corosync.service has ConditionKernelCommandLine=!nocluster, and the kernel command line has nocluster: this node may not join the cluster in this boot",
-      "<4>to do: if it may join again: boot without nocluster on the kernel command line",
+      "<4>if it may join again: boot without nocluster on the kernel command line",
       "<4>corosync.service: not started: the cluster cannot start now",
       "<4>pacemaker.service: not started: the cluster cannot start now",
       "<6>pcsd.service: start requested at 0",

@@ -49,13 +49,13 @@ test.each([80, 40])(
   },
 );
 
-test('a log has the label before each step, and each command whole', () => {
+test('a log says `to do` only of steps with commands, and has each command whole', () => {
   expect(logSteps(`muster check; ${advice}`)).toEqual([
     'to do: muster check',
     'to do: restore the owner:',
     '    chown -R hacluster:haclient /var/lib/pacemaker/cib',
-    'to do: wait',
-    'to do: then:',
+    'wait',
+    'then:',
     '    muster up',
   ]);
 });

@@ -35,7 +35,7 @@ async function withoutStorageOnN3(suite: Suite, followPeers: boolean): Promise<L
   const lab = await threeNodes(suite, file(followPeers, '15s'));
   await Promise.all(lab.nodes.map(node => node.boot()));
 
-  for (const node of lab.nodes) await awaitJournal(node, 'clock: late');
+  for (const node of lab.nodes) await awaitJournal(node, 'clock: not met ');
   for (const node of lab.nodes) expect(await clusterWasNeverStarted(node)).toBe(true);
   for (const name of ['n1', 'n2']) await lab.node(name).write('/run/san', '');
   return lab;
@@ -56,7 +56,7 @@ describe.each(suites)('the third node of %s', suite => {
     for (const node of lab.nodes) expect(await awaitBootRun(node)).toBe('active');
 
     const n3 = lab.node('n3');
-    expect(await n3.journal()).toMatch(/san: late.*had to follow its peers/);
+    expect(await n3.journal()).toMatch(/san: not met before this node had to follow its peers/);
     expect(await n3.execChecked(['crm_mon', '--one-shot'])).toContain('Online: [ n1 n2 n3 ]');
     expect(await fencings(lab)).toBe(0);
   });
@@ -70,8 +70,8 @@ describe.each(suites)('the third node of %s', suite => {
 
     const n3 = lab.node('n3');
     await n3.boot();
-    await awaitJournal(n3, 'clock: late');
-    expect(await n3.journal()).toMatch(/clock: late.*had to follow its peers/);
+    await awaitJournal(n3, 'clock: not met ');
+    expect(await n3.journal()).toMatch(/clock: not met before this node had to follow its peers/);
   });
 
   it('waits for its storage if its ring address comes after the default route', async () => {
@@ -88,7 +88,7 @@ describe.each(suites)('the third node of %s', suite => {
     ])
       await n3.box.runChecked(['ip', '-n', n3.name, ...command.split(' ')]);
     await n3.boot();
-    await awaitJournal(n3, 'clock: late');
+    await awaitJournal(n3, 'clock: not met ');
 
     await n3.addAddress();
     await awaitJournal(n3, 'corosync-config: met');
@@ -97,7 +97,7 @@ describe.each(suites)('the third node of %s', suite => {
 
     await n3.write('/run/san', '');
     await n3.waitForUnit('corosync.service');
-    expect(await n3.journal()).not.toContain('san: late');
+    expect(await n3.journal()).not.toContain('san: not met ');
   });
 
   it('is fenced without it', async () => {

@@ -57,7 +57,7 @@ describe.each(suites)('two nodes of %s whose ring addresses come 6 s late', suit
     const node = lab.node(name);
     expect((await node.exec(['corosync', '-t'])).exitCode).toBe(withoutAddress);
     expect(await startsOf(node, 'corosync.service'), await story(node)).toBe(0);
-    expect(await node.journal('muster.service')).toContain(before);
+    await poll('the journal says why', 10_000, async () => (await node.journal('muster.service')).includes(before));
   });
 
   it('become one quorate cluster when the addresses come', async () => {

@@ -88,8 +88,8 @@ describe('the first attempt of a boot with a required unit that is broken ends a
       expect(report.advice).toMatch(advice);
       expect(report.prerequisites.find(prerequisite => prerequisite.name === 'storage')?.state).toBe('broken');
       const journal = await node.journal('muster.service');
-      expect(journal).toContain(reason);
-      for (const line of logSteps(report.advice)) expect(journal).toContain(line);
+      expect(journal).toContain(reason.replace('prerequisite storage is broken', 'storage: broken'));
+      for (const line of logSteps(report.advice, 'storage')) expect(journal).toContain(line);
     });
 
     it('without a start of corosync or pacemaker, but pcsd works', async () => {

@@ -69,8 +69,8 @@ describe('a boot whose deadline passes', () => {
       ['corosync-config', 'met'],
     ]);
     const journal = await node.journal('muster.service');
-    expect(journal).toContain(reason);
-    for (const line of logSteps(report.advice)) expect(journal).toContain(line);
+    expect(journal).toContain('with no limit at boot, for san (127.0.0.1:3260: connection refused)');
+    for (const line of logSteps(report.advice, 'san')) expect(journal).toContain(line);
   });
 
   it('goes on waiting in a new run, and the cluster starts when the thing comes', async () => {

@@ -61,7 +61,7 @@ it('a server that comes after the mount of the boot has given up is used at once
   await node.boot();
   await node.waitForUnit('srv-shared.mount', 'failed');
   // The lab has no time server, so the clock costs its timeout.
-  await node.until(`journalctl --boot --unit muster | grep -q 'clock: late'`);
+  await node.until(`journalctl --boot --unit muster | grep -q 'clock: not met '`);
   await expectStartSoonAfter(node, () => node.heal('san0'));
   expect(await readReport(node)).toMatchObject({
     outcome: 'degraded',

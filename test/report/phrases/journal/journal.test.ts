@@ -3,17 +3,17 @@ import type { RunEvent, RunEventBody } from '../../../../src/engine/event.ts';
 import { apply, initialState } from '../../../../src/engine/state.ts';
 import { liveFrame } from '../../../../src/report/live/frame.ts';
 import { toReport } from '../../../../src/report/to-report.ts';
-import { createJournalLines, createProgressLines } from '../../../../src/report/phrases/journal.ts';
+import { createProgressLines } from '../../../../src/report/phrases/journal.ts';
+import { narrated } from '../../support/narrated.ts';
 import { describeNow } from '../../../../src/report/phrases/run.ts';
 import * as runs from '../../support/runs.ts';
 import { corosync, gate, prerequisite, stream } from '../../support/stream.ts';
 
-const journal = (events: readonly RunEvent[]) => events.flatMap(createJournalLines());
-const text = (events: readonly RunEvent[]) => journal(events).join('\n');
+const text = (events: readonly RunEvent[]) => narrated(events).join('\n');
 const one = () =>
   stream([prerequisite('a', 'tcp', 'tcp 10.9.0.1:3260')]).emit({ type: 'prerequisite-watched', name: 'a' });
 const last = (...bodies: RunEventBody[]) =>
-  journal(
+  narrated(
     one()
       .at(2000)
       .emit(...bodies).events,
@@ -23,7 +23,7 @@ describe('the journal lines', () => {
   it('tell a good boot', () => {
     expect(text(runs.goodBoot())).toMatchInlineSnapshot(`
       "<6>muster 0.1.0 on alpha: 4 prerequisites, then corosync.service, pacemaker.service and pcsd.service
-      <6>waiting at most 10min until all of these are met: data (mount /srv/data), ring0 (address 10.77.0.11), san (tcp 10.9.0.1:3260, at most 2min) and corosync-config (corosync -t)
+      <6>waiting, with no limit at boot, for data (mount /srv/data), ring0 (address 10.77.0.11), san (tcp 10.9.0.1:3260) and corosync-config (a valid corosync.conf)
       <6>data: not met: /srv/data: not mounted
       <6>ring0: not met: 10.77.0.11: on no interface
       <6>corosync-config: not met: corosync -t: No valid name found for local host
@@ -51,16 +51,16 @@ describe('the journal lines', () => {
   it('tell a late one, at the priority of an error where something required is concerned', () => {
     expect(text(runs.lateBoot())).toMatchInlineSnapshot(`
       "<6>muster 0.1.0 on alpha: 4 prerequisites, then corosync.service, pacemaker.service and pcsd.service
-      <6>waiting at most 10min until all of these are met: data (mount /srv/data), ring0 (address 10.77.0.11), san (tcp 10.9.0.1:3260, at most 2min) and clock (clock synchronised, at most 30s, optional)
+      <6>waiting, with no limit at boot, for data (mount /srv/data), ring0 (address 10.77.0.11), san (tcp 10.9.0.1:3260) and clock (clock synchronised, at most 30s, optional)
       <6>ring0: met after 3ms: 10.77.0.11: on ens3
       <6>data: not met: /srv/data: not mounted
-      <6>to do: srv-data.mount is inactive and nothing starts it:
+      <6>data: to do: srv-data.mount is inactive and nothing starts it:
       <6>    systemctl start srv-data.mount
       <6>clock: not met: not synchronised
       <6>san: not met: 10.9.0.1:3260: connection refused
-      <4>clock: late (optional): not met within its timeout of 30s; last seen: not synchronised
+      <4>clock: not met within its timeout of 30s (optional); last seen: not synchronised
       <6>san: not met: 10.9.0.1:3260: no answer within 2s
-      <3>san: late: not met within its timeout of 2min; last seen: 10.9.0.1:3260: no answer within 2s
+      <3>san: not met within its timeout of 2min; last seen: 10.9.0.1:3260: no answer within 2s
       <4>corosync.service: not started: the cluster cannot start now
       <4>pacemaker.service: not started: the cluster cannot start now
       <6>pcsd.service: start requested at 2min
@@ -69,14 +69,14 @@ describe('the journal lines', () => {
       <3>late after 2min 2s: san was not met within its timeout of 2min; last seen: 10.9.0.1:3260: no answer within 2s
       <3>to do: look at the storage server and the way to it:
       <3>    nc -vz 10.9.0.1 3260
-      <3>to do: muster tries again by itself"
+      <3>muster tries again by itself"
     `);
   });
 
   it('tell each failed attempt with its journal lines', () => {
     expect(text(runs.retriedBoot())).toMatchInlineSnapshot(`
       "<6>muster 0.1.0 on alpha: 4 prerequisites, then corosync.service, pacemaker.service and pcsd.service
-      <6>waiting at most 10min until all of these are met: data (mount /srv/data), ring0 (address 10.77.0.11), san (tcp 10.9.0.1:3260, at most 2min) and corosync-config (corosync -t)
+      <6>waiting, with no limit at boot, for data (mount /srv/data), ring0 (address 10.77.0.11), san (tcp 10.9.0.1:3260) and corosync-config (a valid corosync.conf)
       <6>data: not met: /srv/data: not mounted
       <6>ring0: not met: 10.77.0.11: on no interface
       <6>corosync-config: not met: corosync -t: No valid name found for local host
@@ -113,7 +113,7 @@ describe('the journal lines', () => {
   it('tell that a lone corosync is stopped', () => {
     expect(text(runs.loneCorosyncBoot())).toMatchInlineSnapshot(`
       "<6>muster 0.1.0 on alpha: 4 prerequisites, then corosync.service, pacemaker.service and pcsd.service
-      <6>waiting at most 10min until all of these are met: data (mount /srv/data), ring0 (address 10.77.0.11), san (tcp 10.9.0.1:3260, at most 2min) and corosync-config (corosync -t)
+      <6>waiting, with no limit at boot, for data (mount /srv/data), ring0 (address 10.77.0.11), san (tcp 10.9.0.1:3260) and corosync-config (a valid corosync.conf)
       <6>data: not met: /srv/data: not mounted
       <6>ring0: not met: 10.77.0.11: on no interface
       <6>corosync-config: not met: corosync -t: No valid name found for local host
@@ -202,7 +202,7 @@ describe('the journal lines', () => {
     [
       'an error found',
       { type: 'finding', finding: { code: 'deadlock', severity: 'error', message: 'm', remedy: 'r' } },
-      ['<3>finding deadlock: m', '<3>to do: r'],
+      ['<3>finding deadlock: m', '<3>r'],
     ],
   ])('tell %s', (_, body, lines) => {
     expect(last(body)).toEqual(lines);
@@ -214,7 +214,7 @@ describe('the journal lines', () => {
       .meet('a', 'open')
       .at(1500)
       .emit({ type: 'prerequisite-lost', name: 'a', reason: 'refused' });
-    expect(journal(events.at(2000).meet('a', 'open').emit(gate).events).slice(2)).toEqual([
+    expect(narrated(events.at(2000).meet('a', 'open').emit(gate).events).slice(2)).toEqual([
       '<6>a: met after 1s: open',
       '<4>a: lost: refused',
       '<6>a: met after 2s: open',
@@ -224,13 +224,13 @@ describe('the journal lines', () => {
 
   it('put a priority before every line, whatever a reason holds', () => {
     const events = one().observe('a', 'unmet', 'one\n<0>two\u001b[31m').events;
-    const lines = journal([...events, ...runs.loneCorosyncBoot().slice(1)]);
+    const lines = narrated([...events, ...runs.loneCorosyncBoot().slice(1)]);
     expect(lines.filter(line => !/^<[346]>[^\n\u001b]*$/.test(line))).toEqual([]);
   });
 
   it('name the first of very many prerequisites', () => {
     const many = stream(Array.from({ length: 1000 }, (_, i) => prerequisite(`p${i}`, 'unit', `unit p${i}`)));
-    const lines = journal(many.emit({ type: 'prerequisite-watched', name: 'p0' }).events);
+    const lines = narrated(many.emit({ type: 'prerequisite-watched', name: 'p0' }).events);
     expect(lines[1]).toMatch(/p19 \(unit p19\) and 980 more$/);
   });
 });
@@ -241,7 +241,7 @@ describe('the plain progress', () => {
     ['a failed one', runs.loneCorosyncBoot()],
   ])('is the journal without priorities: %s', (_, events) => {
     const lines = events.flatMap(createProgressLines({ utf8: true }));
-    expect(lines).toEqual(journal(events).map(line => line.slice(3)));
+    expect(lines).toEqual(narrated(events).map(line => line.slice(3)));
   });
 });
 
@@ -260,9 +260,9 @@ const own = () =>
 
 describe('what a service waits for by itself', () => {
   it('is told apart from what is waited for before corosync', () => {
-    expect(journal(own().events).slice(1)).toMatchInlineSnapshot(`
+    expect(narrated(own().events).slice(1)).toMatchInlineSnapshot(`
       [
-        "<6>waiting at most 10min until all of these are met: a (tcp 10.9.0.1:3260); 1 more prerequisite only for pcsd.service",
+        "<6>waiting, with no limit at boot, for a (tcp 10.9.0.1:3260); 1 more prerequisite only for pcsd.service",
         "<6>shared: not met: /srv/shared: not mounted",
         "<6>a: met after 2s: 10.9.0.1:3260: a connection opened",
         "<6>all prerequisites for corosync met after 2s",
@@ -286,7 +286,7 @@ describe('what a service waits for by itself', () => {
       { type: 'service-retry', unit: corosync, attempt: 2, delay: 2000 },
       { type: 'service-waiting', unit: corosync, prerequisites: ['a'] },
     ).events;
-    expect(journal(events).at(-1)).toBe('<6>corosync.service: waiting for a before the next attempt');
+    expect(narrated(events).at(-1)).toBe('<6>corosync.service: waiting for a before the next attempt');
   });
 
   it('is what the run waits for then, in the report and in what is shown live', () => {

@@ -1,12 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { RunEvent } from '../../../../src/engine/event.ts';
 import { apply, initialState } from '../../../../src/engine/state.ts';
 import { formatDuration } from '../../../../src/lib/duration.ts';
 import { toReport } from '../../../../src/report/to-report.ts';
-import { createJournalLines, createProgressLines } from '../../../../src/report/phrases/journal.ts';
+import { createProgressLines } from '../../../../src/report/phrases/journal.ts';
+import { narrated } from '../../support/narrated.ts';
 import { prerequisite, stream } from '../../support/stream.ts';
 
-const journal = (events: readonly RunEvent[]) => events.flatMap(createJournalLines());
 const one = () =>
   stream([prerequisite('a', 'tcp', 'tcp 10.9.0.1:3260')]).emit({ type: 'prerequisite-watched', name: 'a' });
 
@@ -16,7 +15,7 @@ describe('the journal lines of a long wait', () => {
     for (let second = 0; second < 6 * 3600; second += 2) {
       wait.at(second * 1000).observe('a', 'unmet', second % 4 === 0 ? 'no answer' : 'no route to host');
     }
-    const lines = journal(wait.events).slice(2);
+    const lines = narrated(wait.events).slice(2);
     expect(lines.slice(0, 8)).toEqual([
       '<6>a: not met: no answer',
       '<6>a: not met: no route to host',
@@ -36,7 +35,7 @@ describe('the journal lines of a long wait', () => {
   it('tell how it was met after many changes', () => {
     const wait = one();
     for (let at = 0; at < 10_000; at += 1000) wait.at(at).observe('a', 'unmet', `try ${at}`);
-    expect(journal(wait.meet('a', 'open').events).slice(-2)).toEqual([
+    expect(narrated(wait.meet('a', 'open').events).slice(-2)).toEqual([
       '<6>a: not met: try 4000',
       '<6>a: met after 9s: open',
     ]);
@@ -44,7 +43,7 @@ describe('the journal lines of a long wait', () => {
 
   it('tell of what comes and goes a few times, and then how often it was lost', () => {
     const wait = flapping(180_000);
-    const lines = journal(wait.events).slice(2);
+    const lines = narrated(wait.events).slice(2);
     const [lost, hint] = ['eth0: no carrier', 'look at the cable'];
     expect(lines).toEqual([
       '<6>a: met at once: eth0: up',
@@ -67,7 +66,7 @@ describe('the journal lines of a long wait', () => {
 
   it('keep every loss of it in the report, and what was seen each time out of it', () => {
     const wait = flapping(6 * 3_600_000);
-    expect(journal(wait.events).length).toBeLessThan(170);
+    expect(narrated(wait.events).length).toBeLessThan(170);
     const report = toReport(wait.events.reduce(apply, initialState));
     expect(report?.prerequisites[0]?.lost).toBe(2700);
     expect(report?.events.filter(({ type }) => type === 'prerequisite-lost').length).toBe(2700);
@@ -80,8 +79,8 @@ describe('the journal lines of a long wait', () => {
       .observe('a', 'unmet', 'eth0: no carrier')
       .emit({ type: 'prerequisite-lost', name: 'a', reason: 'eth0: no carrier' });
     wait.emit({ type: 'prerequisite-late', name: 'a', limit: 'deadline' });
-    expect(journal(wait.events).at(-1)).toMatch(
-      /^<3>a: late: not met within the deadline .*; last seen: eth0: no carrier; lost 24 times$/,
+    expect(narrated(wait.events).at(-1)).toMatch(
+      /^<3>a: not met within the deadline .*; last seen: eth0: no carrier; lost 24 times$/,
     );
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { noCause } from '../../../../src/cluster/evidence.ts';
 import { reportSchema } from '../../../../src/report/report.ts';
 import { renderText } from '../../../../src/report/text/report.ts';
-import { createJournalLines } from '../../../../src/report/phrases/journal.ts';
+import { narrated } from '../../support/narrated.ts';
 import { factOf } from '../../../../src/systemd/failures.ts';
 import { shownAs } from '../../../support/steps.ts';
 import { diagnosedBoot, diagnosis, down, remedy } from '../../support/diagnosis.ts';
@@ -89,7 +89,7 @@ describe('a diagnosis in the text report', () => {
 });
 
 it('is one line on the cause and one on the units in the journal', () => {
-  const lines = diagnosedBoot().flatMap(createJournalLines());
+  const lines = narrated(diagnosedBoot());
   expect(lines.filter(line => /diagnosis|checked/.test(line))).toEqual([
     '<3>diagnosis: the cluster key /etc/corosync/authkey is missing [authkey-missing]: corosync.service: [MAIN  ] Could not open /etc/corosync/authkey: No such file or directory',
     '<6>checked: corosync.service exited with an error (status 8), pacemaker.service is inactive; details: muster report -v',
