@@ -14,11 +14,11 @@ export interface AdviceStep {
   readonly commands: readonly string[];
 }
 
-const verbs = 'up|down|check|plan|status|report|skip|release|init|install|uninstall|explain|rehearse|schema';
+const verbs = 'up|down|check|plan|status|report|skip|release|init|install|uninstall|explain|rehearse|schema|completion';
 const programs = [
   String.raw`muster (?:${verbs}|--help)|systemctl|journalctl|coredumpctl|timedatectl|systemd-(?:analyze|escape|tmpfiles)|busctl|udevadm`,
   String.raw`pcs|crm\w*|corosync-(?:\w+tool|cmapctl|keygen|q\w+-tool)|stonith_admin|attrd_updater|cibadmin|dlm_tool`,
-  String.raw`nmcli|networkctl|iscsiadm|lsblk|findmnt|chronyc|ntpq|ip|ss|nc|getent|ausearch|dmesg|uptime|vmstat`,
+  String.raw`nmcli|networkctl|firewall-cmd|zpool|iscsiadm|lsblk|findmnt|chronyc|ntpq|ip|ss|nc|getent|ausearch|dmesg|uptime|vmstat`,
   String.raw`ls|df|du|mv|cp|rm|mkdir|touch|chmod|chown|groupadd|sed|grep|sha256sum|ldd|iconv|ps|pgrep|pkill|fuser|modprobe|man`,
 ].join('|');
 /**
@@ -34,7 +34,8 @@ const command = new RegExp(String.raw`^${commandStart}(?:${inQuotes}|(?!; ).)*`,
  * Matches punctuation and words that mark a text as prose rather than a command. Prose may begin with a program name
  * too, as in `crm_mon did not answer`.
  */
-const sentenceMarks = /, |: (?![/|])| (?:is|are|has|did|does|cannot|could|would|and|or|the|which|still|for|with) /;
+const sentenceMarks =
+  /, |: (?![/|])| (?:is|are|was|has|did|does|cannot|could|would|and|or|the|this|its|which|still|only|for|with) /;
 
 export function stepsOf(advice: string): AdviceStep[] {
   const steps: AdviceStep[] = [];

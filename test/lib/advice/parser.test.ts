@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { catalogue } from '../../src/diagnose/diagnosis.ts';
-import { stepsOf, withSteps } from '../../src/lib/advice.ts';
-import { shellQuote } from '../../src/lib/shell.ts';
+import { catalogue } from '../../../src/diagnose/diagnosis.ts';
+import { stepsOf, withSteps } from '../../../src/lib/advice.ts';
+import { shellQuote } from '../../../src/lib/shell.ts';
 
 test.each<[string, string[][]]>([
   ['', []],
