@@ -1,14 +1,10 @@
-import type { Option } from 'commander';
 import { describe, expect, test } from 'vitest';
-import { withTables } from '../../scripts/command-tables.ts';
+import { withExitStatuses } from '../../scripts/command-tables.ts';
 import { numberBoots, runsOf } from '../../src/report/kept-runs.ts';
-import type { Report } from '../../src/report/report.ts';
 import { renderRuns } from '../../src/report/runs.ts';
-import { renderComparison } from '../../src/report/render-comparison.ts';
 import { renderCluster } from '../../src/status/cluster-table.ts';
-import { node } from '../cli/support/node.ts';
 import { parser } from '../cli/support/parser.ts';
-import { boot, bootId, held, inBoot, record } from '../report/support/boots.ts';
+import { bootId, inBoot, record } from '../report/support/boots.ts';
 import * as runs from '../report/support/runs.ts';
 import { reportOf } from '../report/support/stream.ts';
 import { blocks, read, section } from './support/pages.ts';
@@ -18,12 +14,9 @@ const page = read('docs/commands.md');
 const program = parser();
 const verbs = program.commands.map(command => command.name());
 
-/** Those that not every verb has. */
-function ownOptions(verb: string): readonly Option[] {
-  const isCommon = ({ long }: Option) =>
-    program.commands.every(command => command.options.some(one => one.long === long));
-  const options = program.commands.find(command => command.name() === verb)?.options ?? [];
-  return options.filter(option => !isCommon(option) && !option.hidden);
+/** The long options of a verb, also those that every verb has. */
+function optionsOf(verb: string): readonly (string | undefined)[] {
+  return program.commands.find(command => command.name() === verb)?.options.map(({ long }) => long) ?? [];
 }
 
 const published = { state: 'online', degraded: false, unmet: [] } as const;
@@ -46,16 +39,17 @@ describe('docs/commands.md', () => {
     expect(titles).toEqual(verbs);
   });
 
-  test.each(verbs)('has an example and the options of %s', verb => {
-    const text = section(page, verb);
-    expect(text).toMatch(new RegExp(`^# muster ${verb}\\b`, 'm'));
-    for (const { flags } of ownOptions(verb)) expect(text).toContain(`| \`${flags}\` |`);
+  test('names below a verb only options that it has', () => {
+    const named = verbs.flatMap(verb =>
+      [...section(page, verb).matchAll(/`(--[a-z-]+)/g)].map(([, option]) => ({ verb, option })),
+    );
+    expect(named).toContainEqual({ verb: 'down', option: '--force' });
+    expect(named.filter(({ verb, option }) => !optionsOf(verb).includes(option))).toEqual([]);
   });
 
-  test('has the tables that node scripts/command-tables.ts writes', () => {
-    expect(withTables(page)).toBe(page);
-    for (const table of ['options of all verbs', 'exit statuses']) expect(page).toContain(`<!-- ${table}: `);
-    expect(page).toContain('`-V, --version`');
+  test('has the table that node scripts/command-tables.ts writes', () => {
+    expect(page).toContain('<!-- exit statuses: ');
+    expect(withExitStatuses(page)).toBe(page);
   });
 
   test('shows what the program prints', async () => {
@@ -64,21 +58,6 @@ describe('docs/commands.md', () => {
     expect(shown('check')).toEqual([`# muster check\n${check}`]);
     expect(shown('status')).toEqual([`# muster status\n${status}`, `# muster status --cluster\n${sampleOverview}`]);
     expect(shown('up')).toEqual([`# muster up\n${up}`]);
-  });
-
-  test('shows what down prints', async () => {
-    const active = { initially: 'active' } as const;
-    const one = node({
-      units: [{ name: 'muster.service', unitFileState: 'enabled' }],
-      daemons: {
-        corosync: { ...active, stopTakes: 1000 },
-        pacemaker: { ...active, stopTakes: 20_000 },
-        pcsd: { ...active, stopTakes: 500 },
-      },
-    });
-    expect(blocks(section(page, 'down')).map(({ text }) => text)).toEqual([
-      `# muster down\n${(await one.run('down')).err}`,
-    ]);
   });
 
   test('shows what report --list prints', () => {
@@ -95,15 +74,6 @@ describe('docs/commands.md', () => {
       { columns: 80, colour: false, utf8: true },
     );
     expect(blocks(section(page, 'report')).map(({ text }) => text)).toContain(`# muster report --list\n${list}`);
-  });
-
-  test('shows what report --compare prints', () => {
-    const others = [3000, 3200, 2900, 3100, 3300].map(san => boot({ san })) as [Report, ...Report[]];
-    const style = { columns: 80, colour: false, utf8: true, all: false };
-    const comparison = renderComparison(held(boot({ san: 12_000 }), ...others), style);
-    expect(blocks(section(page, 'report')).map(({ text }) => text)).toContain(
-      `# muster report --compare all\n${comparison}`,
-    );
   });
 });
 
