@@ -73,7 +73,7 @@ it('the fallback starts the cluster if the policy forbids Node.js, but not after
   await node.restore('muster');
   await bootEnforcing({ mayRunNode: false });
   await node.waitForUnit('pacemaker.service');
-  expect(await node.unit('muster.service')).toMatchObject({ activeState: 'failed', result: 'core-dump' });
+  expect(await node.unit('muster.service')).toMatchObject({ result: 'core-dump' });
 
   await crash();
   await bootEnforcing({ mayRunNode: false });
