@@ -35,7 +35,7 @@ prerequisites:
   users: { command: [getent, passwd, slurm-probe], after: [directory], stable: 5s }
 
   # munge credentials contain the time. If the clock is five minutes off, every node rejects the controller.
-  clock: { clock: synchronised, timeout: 5min }
+  clock: { clock: synchronised }
   munge: { unix: /run/munge/munge.socket.2, after: [clock] }
 
   # The accounting database is optional, because the controller keeps its records until the database answers.

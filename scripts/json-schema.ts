@@ -42,6 +42,23 @@ const unitWithSuffix = {
     'must be a unit with its suffix, such as iscsid.service, or a mapping such as { mount: /srv/data }',
 };
 
+const namedValue: JsonSchema = {
+  if: { type: ['string', 'array'] },
+  then: { ...unitWithSuffix, type: ['string', 'array'], items: unitWithSuffix, minItems: 1 },
+  else: reference('prerequisite'),
+};
+
+/** An item of the list is a unit, a prerequisite without a name, or entries with names. */
+function listItem(all: readonly SchemaKind[]): JsonSchema {
+  const named = {
+    type: 'object',
+    minProperties: 1,
+    propertyNames: { pattern: prerequisiteName.source, not: { enum: all.flatMap(({ key, parts }) => (parts ? key : [])) } },
+    additionalProperties: namedValue,
+  };
+  return { if: { type: 'string' }, then: { pattern: unitPattern }, else: { anyOf: [reference('prerequisite'), named] } };
+}
+
 export function fileSchema(kinds: Readonly<Record<string, SchemaKind>> = allKinds): JsonSchema {
   const all = Object.values(kinds);
   const prerequisiteKinds = all.filter(({ onlyReady = false }) => !onlyReady);
@@ -59,14 +76,10 @@ export function fileSchema(kinds: Readonly<Record<string, SchemaKind>> = allKind
         ...prerequisites,
         type: ['object', 'array', 'string', 'null'],
         pattern: unitWithSuffix.pattern,
-        items: { type: 'string', pattern: unitPattern },
+        items: listItem(prerequisiteKinds),
         propertyNames: { pattern: prerequisiteName.source },
         maxProperties: mostPrerequisites,
-        additionalProperties: {
-          if: { type: ['string', 'array'] },
-          then: { ...unitWithSuffix, type: ['string', 'array'], items: unitWithSuffix, minItems: 1 },
-          else: reference('prerequisite'),
-        },
+        additionalProperties: namedValue,
       },
       services: {
         ...services,

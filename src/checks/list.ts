@@ -20,8 +20,9 @@ import { checkRequirements, checkUnitSettings } from './boot/unit-settings.ts';
 import { examineCluster, examineDisk, examineRemoteNode } from './cluster/obstacles.ts';
 import type { Examined } from './cluster/resources/examine.ts';
 import { checkResourceCircles, checkResourceUnits, checkStartedWithDaemons } from './file/circular.ts';
-import { checkGap, checkIscsiLogin, checkOptional, checkRequires, checkSleeps, checkTimeouts } from './file/delays.ts';
+import { checkGap, checkIscsiLogin, checkOptional, checkRequiredTimeouts, checkRequires, checkSleeps, checkTimeouts } from './file/delays.ts';
 import { checkGuesses } from './file/guesses.ts';
+import { checkLiteralText } from './file/literal-text.ts';
 import { checkMisplacedFiles } from './file/misplaced-files.ts';
 import { checkComments, checkSavedText, checkStars } from './file/misread-text.ts';
 import { checkNeededByDaemons } from './file/needed-by-daemons.ts';
@@ -124,10 +125,12 @@ export const checks: readonly Row[] = [
   { cost: 'light', advises: checkGuard, subject: 'the rejoin guard' },
   { cost: 'light', advises: checkSleeps, subject: 'sleeps before the daemons' },
   { cost: 'light', advises: checkPatterns, explains: true, subject: 'patterns' },
+  { cost: 'light', advises: checkLiteralText, explains: true, subject: 'pipes, variables and placeholders' },
   { cost: 'light', advises: checkSkips, subject: 'what the daemons require' },
   { cost: 'dear', advises: checkClusterMounts, subject: 'mounts that need the cluster' },
   { cost: 'dear', advises: checkCorosyncLink, subject: 'a corosync that crmsh would not disable' },
   { cost: 'dear', advises: checkCommandOwners, subject: 'who can change the programs of commands' },
+  { cost: 'dear', advises: checkRequiredTimeouts, subject: 'timeouts of required prerequisites' },
   { cost: 'dear', advises: checkGuesses, subject: 'entries of an earlier muster init' },
   { cost: 'dear', advises: checkStopOrder, subject: 'the stop order' },
   { cost: 'dear', advises: checkWrittenOrder, subject: 'the stop order that is installed' },

@@ -10,8 +10,10 @@ import { nearest } from '../lib/nearest.ts';
 import { printable, quote } from '../lib/terminal-text.ts';
 import { completeUnitName, isUnitName } from '../systemd/unit-name.ts';
 import type { Prerequisite, Service } from './config.ts';
+import { nameOfUnit } from './derived-name.ts';
 import type { DiagnosticCode } from './diagnostic.ts';
 import { defaults, type TopFields } from './fields.ts';
+import { general } from './hints.ts';
 import type { DeclaredPrerequisite, DeclaredService, Mention } from './read-entries.ts';
 import { didYouMean } from './validate.ts';
 
@@ -45,10 +47,10 @@ export function checkAll(merged: Merged, implicit: readonly Prerequisite[]): voi
 
 /**
  * Reports a problem at the line and column where muster.yaml names a prerequisite or unit (`mention`). Does nothing if
- * `mention` is undefined.
+ * `mention` is undefined. The hint must repeat nothing of the file.
  */
 function refuse(mention: Mention | undefined, code: DiagnosticCode, message: string, hint: string): void {
-  mention?.source.report(mention.at, code, message, { hint });
+  mention?.source.report(mention.at, code, message, general(hint));
 }
 
 /** Reports each name in an `after` or `requires` list that is not the name of a prerequisite. */
@@ -58,7 +60,8 @@ function checkNames({ prerequisites, units }: Merged, implicit: readonly Prerequ
   for (const { name, source, at } of mentions.filter(({ name }) => !known.has(name))) {
     source.report(at, 'unknown-prerequisite', `there is no prerequisite ${quote(name)}`, () => ({
       allowed: known.size <= mostListed ? [...known] : undefined,
-      hint: didYouMean(nearest(name, [...known])) ?? adviceForName(name),
+      hint: didYouMean(namedAfter(name, [...known]) ?? nearest(name, [...known])) ?? adviceForName(name),
+      outline: 'only names of prerequisites can stand here; a unit in a list has its name without `.service`',
     }));
   }
 }
@@ -69,7 +72,13 @@ function checkNames({ prerequisites, units }: Merged, implicit: readonly Prerequ
  */
 function adviceForName(name: string): string | undefined {
   if (!isUnitName(name) || completeUnitName(name) !== name) return undefined;
-  return `only names of prerequisites can stand here; to wait for that unit, add the prerequisite \`NAME: ${name}\``;
+  return `only names of prerequisites can stand here; to wait for that unit, write \`${nameOfUnit(name)}\` and add the prerequisite \`${nameOfUnit(name)}: ${name}\``;
+}
+
+/** Finds the list item that a person has named by its unit or subject, such as `iscsid.service` or `/srv/data`. */
+function namedAfter(subject: string, known: readonly string[]): string | undefined {
+  const derived = nameOfUnit(subject);
+  return known.find(name => name === derived) ?? known.find(name => name.endsWith(`-${derived}`));
 }
 
 function checkCycles({ prerequisites }: Merged): void {

@@ -30,7 +30,13 @@ export interface Diagnostic {
   readonly isConcealed?: true;
 }
 
-export type Advice = Pick<Diagnostic, 'allowed' | 'hint'>;
+export interface Advice extends Pick<Diagnostic, 'allowed' | 'hint'> {
+  /** The hint for a private file. It has muster's own words only, and `…` for those of the file. */
+  readonly outline?: string | undefined;
+  /** True if `hint` has muster's own words only, so that it serves for a private file too. */
+  readonly isGeneral?: true;
+}
+
 /**
  * The code, message and optional hint of a mistake in muster.yaml. A hint that is slow to compute comes as a function,
  * which runs only if the mistake is shown.

@@ -133,7 +133,7 @@ const version = z.literal([1, '1'], { error: 'must be `1`: this muster knows no 
 
 export const topFields = z.strictObject({
   version: field(version)('the version of the file format: `1`'),
-  deadline: time('time limit for all prerequisites together; when it passes, the run ends `late`', defaults.deadline),
+  deadline: time('how long one attempt, or a run by hand, waits for all prerequisites; a boot then tries again, without a limit', defaults.deadline),
   bootWait: time(
     'how long the boot waits for the cluster; then it ends, and muster goes on waiting',
     defaults.bootWait,
@@ -165,7 +165,7 @@ export const topFields = z.strictObject({
     description: 'units that systemd must stop only after pacemaker; muster does not wait for their state',
     examples: [['SAPNW1_00.service']],
   }),
-  prerequisites: readApart('what must be there before corosync starts: for each, a name of your choice and one kind'),
+  prerequisites: readApart('what must be there before corosync starts, as a list or by name'),
   services: readApart(
     'what to start, in this order; each service starts as soon as the one before it is active',
     defaults.services.map(unit => unit.replace('.service', '')),
@@ -176,7 +176,7 @@ export type TopFields = z.infer<typeof topFields>;
 /** The fields that every kind of prerequisite has. */
 export const commonFields = z.strictObject({
   description: field(z.string().check(z.maxLength(200)))('one line of text for reports'),
-  timeout: time('how long to wait until it is met for the first time; `deadline` applies in any case'),
+  timeout: time('when to give up an optional prerequisite. For a required one it ends only an attempt or a run by hand: a boot has no limit'),
   required: flag('`false`: if it does not come, start the cluster without it; the run then ends `degraded`', true),
   after: names('names of prerequisites that must be met before muster checks this one', []),
   stable: timeOrZero('how long it must stay met without interruption', 0),

@@ -2,12 +2,12 @@
  * Rewrites unambiguous variants in muster.yaml into the form that the schemas expect. For example, `yes` becomes
  * `true`, and a single name becomes a list.
  */
-import { isMap, isScalar, isSeq, Pair, Scalar, YAMLMap, YAMLSeq } from 'yaml';
+import { isSeq, Pair, Scalar, YAMLMap, YAMLSeq } from 'yaml';
 import type * as z from 'zod/mini';
 import { durationPattern } from '../lib/duration.ts';
 import { schemaNoteOf } from '../lib/schema.ts';
 import { completeUnitName, isUnitName } from '../systemd/unit-name.ts';
-import { commonFields, longestName, topFields } from './fields.ts';
+import { commonFields, topFields } from './fields.ts';
 import type { SourceSpan } from './source-text.ts';
 import { entriesOf, textOf, type Entry, type MapNode, type Node } from './yaml.ts';
 
@@ -79,38 +79,16 @@ export function asList(node: Node): Node {
 }
 
 /**
- * Expands the short forms `prerequisites: [iscsid, multipathd]` and `iscsi: iscsid.service` into entries of the form `{
- * unit: … }`. In the second short form, the unit needs its suffix, such as `.service`.
+ * Expands the short form `iscsi: iscsid.service` into `iscsi: { unit: … }`. The unit needs its suffix. Field names of
+ * muster.yaml are left alone, or a `services: [pcsd.service]` that is indented too far would become a prerequisite.
  */
-export function withUnitKinds(prerequisites: Node): Node {
-  if (isMap(prerequisites)) {
-    // Skip keys that are field names of muster.yaml. Otherwise a `services: [pcsd.service]` that is indented too far
-    // would become a prerequisite named `services`.
-    const named = prerequisites.items.filter(({ key }) => !fieldNames.includes(key.source));
-    for (const entry of named) entry.value = asUnitKind(entry.value);
-    return prerequisites;
-  }
-
-  if (isScalar(prerequisites) && !hasSuffix(prerequisites)) return prerequisites;
-  const units = isSeq(prerequisites) ? prerequisites.items : [prerequisites];
-  if (!units.every(unit => isUnitName(completeUnitName(textOf(unit))))) return prerequisites;
-
-  // Each unit in the list becomes a prerequisite named after it. Two units can yield the same name, such as `a@b` and
-  // `a-b`, so the second gets a number appended.
-  const byName = new Map<string, Node>();
-  for (const unit of Map.groupBy(units, each => completeUnitName(textOf(each))).values()) {
-    const name = nameFor(textOf(unit[0]));
-    byName.set(byName.has(name) ? `${name}-${byName.size + 1}` : name, unit[0] ?? prerequisites);
-  }
-  return mapAt(
-    prerequisites,
-    Array.from(byName, ([name, unit]) => [name, mapAt(unit, [['unit', unit]])]),
-  );
+export function withUnitKind(entry: Entry): Entry {
+  return fieldNames.includes(entry.key.source) ? entry : (new Pair(entry.key, asUnitKind(entry.value)) as Entry);
 }
 
-const fieldNames = [topFields, commonFields].flatMap(fields => Object.keys(fields.shape));
+export const fieldNames: readonly string[] = [topFields, commonFields].flatMap(fields => Object.keys(fields.shape));
 
-function hasSuffix(node: Node): boolean {
+export function hasSuffix(node: Node): boolean {
   const text = textOf(node);
   return isUnitName(text) && completeUnitName(text) === text;
 }
@@ -121,18 +99,6 @@ function asUnitKind(node: Node): Node {
   return mapAt(node, [['all', listAt(node, node.items.map(asUnitKind))]]);
 }
 
-/**
- * Derives the name of a prerequisite from a unit, so `drbd@r0.service` becomes `drbd-r0`. The name is cut short enough
- * that a number can be appended to a duplicate.
- */
-function nameFor(unit: string): string {
-  const name = unit
-    .replace(/\.service$/, '')
-    .replaceAll(/[^\w.-]+/g, '-')
-    .replace(/^[^A-Za-z0-9]+/, '');
-  return name.slice(0, longestName - 5) || 'unit';
-}
-
 function scalarAt({ range }: SourceSpan, value: string | boolean, source = String(value)): Scalar.Parsed {
   return Object.assign(new Scalar(value), { range, source }) as Scalar.Parsed;
 }
@@ -141,7 +107,11 @@ function listAt({ range }: SourceSpan, items: Node[]): Node {
   return Object.assign(new YAMLSeq<Node>(), { range, items });
 }
 
-function mapAt(place: SourceSpan, entries: readonly (readonly [string, Node])[]): MapNode {
-  const items = entries.map(([key, value]) => new Pair(scalarAt(value, key), value) as Entry);
+export function entryAt(key: string, value: Node): Entry {
+  return new Pair(scalarAt(value, key), value) as Entry;
+}
+
+export function mapAt(place: SourceSpan, entries: readonly (readonly [string, Node])[]): MapNode {
+  const items = entries.map(([key, value]) => entryAt(key, value));
   return Object.assign(new YAMLMap(), { range: place.range, items }) as MapNode;
 }

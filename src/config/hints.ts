@@ -1,36 +1,62 @@
 /**
  * Finds hints for mistakes in muster.yaml, such as a valid key at the wrong level, or `interval` written for `every`.
  */
-import { isMap, isScalar, isSeq } from 'yaml';
+import { isMap, isScalar } from 'yaml';
 import type * as z from 'zod/mini';
 import { kinds } from '../kinds/spec.ts';
-import { nearest } from '../lib/nearest.ts';
-import { completeUnitName, isUnitName } from '../systemd/unit-name.ts';
-import { defaults, serviceFields, topFields } from './fields.ts';
+import { printable } from '../lib/terminal-text.ts';
+import { completeUnitName } from '../systemd/unit-name.ts';
+import type { Advice } from './diagnostic.ts';
+import { commonFields, defaults, serviceFields, topFields } from './fields.ts';
+import { plainWord } from './other-words.ts';
+import { isFields, oneLineOf, pairsOf, plainOf, wordOf, type Fields, type Plain } from './plain.ts';
+import { severalIn } from './rewrite/bare-value.ts';
+import { requirementIn } from './rewrite/other-tools.ts';
 import { entriesOf, entryOf, textOf, type Entry, type Node } from './yaml.ts';
 
-function adviceForTopField(key: string, value: Entry['value']): string {
-  if (key === 'services' && isSeq(value) && !/corosync|pacemaker|pcsd/.test(String(value)))
-    return 'to wait for units, give each a name and a line of its own, such as `store: mystore.service`';
-  return `\`${key}\` belongs beside \`prerequisites\`, not in it; remove its indentation`;
+/** Returns advice that repeats nothing of the file but muster's own words. */
+export function general(hint: string | undefined): Advice {
+  return { hint, isGeneral: true };
 }
 
-/** Returns a hint for an entry under `prerequisites` that is not a mapping. */
-export function adviceForPrerequisite({ key: { source: key }, value }: Entry, nameIsFine: boolean): string {
-  const text = textOf(value);
-  if (Object.hasOwn(topFields.shape, key)) return adviceForTopField(key, value);
-  if (Object.hasOwn(kinds, key) && isScalar(value))
-    return `\`${key}\` is a kind; indent it under the name of a prerequisite, such as \`data: { ${key}: ${text || '…'} }\``;
-  if (defaults.services.includes(completeUnitName(key)))
-    return 'list what muster starts under `services`, beside `prerequisites`';
+const noSleep = 'muster waits for things and not for a time, so name what the time was for';
 
-  const name = nameIsFine ? key : 'data';
-  if (isSeq(value)) return `write one prerequisite for each, or one for all: \`${name}: { all: […] }\``;
-  const [, kind = '', rest = ''] = /^([\w-]+)[:= ]\s*(\S.*)$/.exec(text) ?? [];
-  if (Object.hasOwn(kinds, kind)) return `write \`${name}: { ${kind}: ${rest} }\``;
-  if (isUnitName(completeUnitName(text)) && completeUnitName(text) !== text)
-    return `to wait for a unit, write its suffix: \`${name}: ${completeUnitName(text)}\`; anything else needs its kind, such as \`${name}: { link: eth0 }\``;
-  return `such as \`${name}: { mount: ${text.startsWith('/') ? text : '/srv/data'} }\``;
+/** Returns a hint for an entry under `prerequisites` that is not a mapping, and whose meaning muster cannot guess. */
+export function adviceForPrerequisite({ key: { source: key }, value }: Entry): Advice {
+  if (Object.hasOwn(topFields.shape, key))
+    return general(`\`${key}\` belongs beside \`prerequisites\`, not in it; remove its indentation`);
+  if (Object.hasOwn(commonFields.shape, key))
+    return general(`\`${key}\` belongs to one prerequisite; write it beside the kind of that one`);
+  if (Object.hasOwn(kinds, key))
+    return general(`\`${key}\` is a kind; indent it under a name of your choice: \`NAME: { ${key}: … }\``);
+  if (defaults.services.includes(completeUnitName(key)))
+    return general('remove it, because muster starts it after the prerequisites');
+  if (isSleep(key) || textOf(value).startsWith('sleep ')) return general(noSleep);
+
+  const outline = 'say what to wait for with a kind, as in `{ unit: … }`, `{ mount: … }` or `{ tcp: … }`';
+  if (!isScalar(value) || textOf(value) !== '' || !/^[\w-]+$/.test(key)) return general(outline);
+  return { hint: `for the unit of this name, write \`${key}: ${key}.service\`; otherwise ${outline}`, outline };
+}
+
+const isSleep = (word: string): boolean => /^(sleep|wait|delay|pause)$/i.test(word);
+
+/** Returns the hint for `services`, or one of its items, in another form than a list of names and mappings. */
+export function adviceForServices(node: Node, isItem: boolean): Advice {
+  const typed = plainOf(node);
+  const asService = ([unit, fields]: [string, Plain]): Plain => (isFields(fields) ? { unit, ...fields } : unit);
+  const services = isFields(typed) ? Object.entries(typed).map(asService) : severalIn(wordOf(typed)).filter(Boolean);
+  const isKnown = (service: Plain) =>
+    !isFields(service) || Object.keys(service).every(key => Object.hasOwn(serviceFields.shape, key));
+  const outline = 'list each as `- NAME` or `- { unit: NAME, … }`; to wait for a unit, list it under `prerequisites`';
+
+  const [first] = services;
+  if (first === undefined) return general('remove it to start corosync, pacemaker and pcsd');
+  if (!services.every(isKnown)) return general(outline);
+  if (isItem) return { hint: printable(`write this item as \`${oneLineOf(first)}\``), outline };
+  if (/corosync|pacemaker/.test(JSON.stringify(services)))
+    return { hint: printable(`write \`services: ${oneLineOf(services)}\``), outline };
+  const hint = `to start the cluster after them, list them under \`prerequisites\` instead: \`${oneLineOf(services)}\``;
+  return { hint: printable(hint), outline };
 }
 
 /**
@@ -41,18 +67,22 @@ export function adviceForKind(word: string): string | undefined {
   const [kind = '', ...rest] = word.split(/[:= ]/);
   if (rest.length > 0 && Object.hasOwn(kinds, kind))
     return `put a \`:\` and a space after the kind: \`${kind}: ${rest.join(':').trim() || '…'}\``;
-  if (/^(sleep|wait|delay|pause)$/i.test(word))
-    return 'muster waits for things and not for a time, so name what the time was for';
+  if (isSleep(word)) return noSleep;
+  if (/^(process|package|user|group)$/.test(word))
+    return 'name its service with `unit`, or test it with a program, as in `command: [pgrep, -x, NAME]`';
   if (Object.hasOwn(serviceFields.shape, word))
     return `\`${word}\` belongs to a service; list services under \`services\`, beside \`prerequisites\``;
   return undefined;
 }
 
-/** Returns a hint for the key `optional`, which people write as the reverse of `required`. */
-export function adviceForOptional({ key, value }: Entry, map: Node): string | undefined {
-  if (key.source !== 'optional') return undefined;
+/** Returns a hint for a key that muster has no use for, or whose value means `required`, as `optional: true` does. */
+export function adviceForKey({ key, value }: Entry, map: Node, allowed: readonly string[]): string | undefined {
+  if (key.source === '<<') return 'muster does not merge mappings, so write the fields themselves in its place';
+  const requirement: Fields | undefined = requirementIn(plainWord(key.source), textOf(value));
+  if (!requirement) return undefined;
   if (entryOf(map, 'required')) return 'remove it, because `required` says the same';
-  return `for a whole prerequisite, write \`required: ${isScalar(value) && value.value === false}\``;
+  const line = `\`${pairsOf(requirement)}\``;
+  return allowed.includes('required') ? `write ${line}` : `remove it, and write ${line} beside the kind of a prerequisite`;
 }
 
 /**
@@ -66,63 +96,12 @@ export function adviceForSeveral({ path }: z.core.$ZodIssue): string | undefined
 
 /** Returns a hint for an unknown key at the top level of the file. */
 export function adviceForTop({ key: { source: key }, value }: Entry, prerequisites?: Node): string | undefined {
+  if (value.anchor !== undefined || /^defaults?$/.test(key))
+    return 'remove it, and write its fields in each prerequisite that needs them';
+  if (/^(apiVersion|kind|metadata|name|hosts|become|description)$/.test(key)) return 'remove it';
   const hasKind = entriesOf(value).some(entry => Object.hasOwn(kinds, entry.key.source));
   if (hasKind || (isScalar(prerequisites) && isMap(value)))
     return 'indent a prerequisite by two spaces under `prerequisites:`';
   if (!Object.hasOwn(kinds, key)) return undefined;
-  return `\`${key}\` is a kind; write it in a prerequisite, such as \`data: { ${key}: … }\` under \`prerequisites:\``;
-}
-
-/**
- * For each key of muster.yaml, the words that users of systemd, Compose, Ansible or Kubernetes may write instead. They
- * feed the "did you mean" hints, and are listed without `-` and `_`.
- */
-const otherWords = Object.entries({
-  after: 'depends dependson dependencies needs wants requires',
-  requires: 'require',
-  required: 'optional mandatory require',
-  every: 'interval period poll retry delay frequency',
-  timeout: 'wait maxwait waittimeout deadline retries tries',
-  deadline: 'timeout maxwait',
-  startTimeout: 'timeout',
-  attempts: 'retries tries retry maxattempts restarts',
-  stable: 'settle stabletime holdfor',
-  description: 'comment note',
-  unit: 'service name daemon systemd',
-  fstype: 'type fs filesystem',
-  mount: 'fs filesystem mountpoint',
-  writable: 'rw readwrite',
-  device: 'disk lun blockdevice volume',
-  path: 'file directory folder exists',
-  space: 'freespace diskspace diskfree df',
-  free: 'min minfree available size',
-  count: 'min minimum number',
-  pause: 'delay sleep wait',
-  stopAfterPacemaker: 'stoporder stopafter',
-  link: 'interface nic iface bond vlan',
-  address: 'ip ipaddress ipaddr ipv4 ipv6',
-  route: 'gateway gw defaultroute',
-  clock: 'ntp time timesync chrony',
-  tcp: 'port host connect server',
-  unix: 'socket',
-  http: 'url uri',
-  resolve: 'dns hostname name',
-  ping: 'icmp',
-  command: 'exec script cmd shell run check program',
-  exit: 'exitcode rc returncode status',
-  contains: 'match matches regex grep output pattern',
-  ca: 'cacert cafile',
-  peers: 'nodes members',
-  all: 'and allof',
-  any: 'or anyof oneof',
-  atLeast: 'minimum',
-  prerequisites: 'requirements waitfor conditions dependencies',
-  services: 'units daemons start',
-}).flatMap(([meant, words]) => words.split(' ').map(word => ({ word, meant })));
-const meanings = Map.groupBy(otherWords, ({ word }) => word);
-
-/** Returns the first allowed word of which `word` is a synonym, or else the allowed word with the nearest spelling. */
-export function meantBy(word: string, allowed: readonly string[]): string | undefined {
-  const plain = word.slice(0, 64).toLowerCase().replaceAll(/[-_]/g, '');
-  return meanings.get(plain)?.find(({ meant }) => allowed.includes(meant))?.meant ?? nearest(word, allowed);
+  return `\`${key}\` is a kind; write it in a prerequisite, such as \`NAME: { ${key}: … }\` under \`prerequisites:\``;
 }

@@ -38,9 +38,13 @@ export async function isPublic(path: string, files: Pick<Files, 'entry'>): Promi
 }
 
 /**
- * Returns the problem with only its position and code, and a fixed message for that code. So it cannot reveal a
- * password from the file.
+ * Returns the problem with its position and code, a fixed message for that code, and a hint in muster's own words. So
+ * it cannot reveal a password from the file.
  */
-export function concealProblem({ file, line, column, severity, code }: Diagnostic): Diagnostic {
-  return { file, line, column, length: 0, severity, code, message: problems[code].words, isConcealed: true };
+export function concealProblem(problem: Diagnostic, hint: string | undefined): Diagnostic {
+  const { file, line, column, severity, code } = problem;
+  // Other lists, such as the names of the prerequisites, come from the file.
+  const allowed = ['unknown-key', 'unknown-kind', 'no-kind'].includes(code) ? problem.allowed : undefined;
+  const message = problems[code].words;
+  return { file, line, column, length: 0, severity, code, message, allowed, hint, isConcealed: true };
 }

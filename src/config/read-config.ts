@@ -1,19 +1,23 @@
 /**
  * Turns the texts of the files into one valid, frozen Config, or into a list of all problems. It has no side effects.
  */
-import { isMap } from 'yaml';
+import { isMap, isSeq } from 'yaml';
 import { corosync, pacemaker, qdevice } from '../cluster/units.ts';
 import { kinds as allKinds, type ConditionSpec } from '../kinds/spec.ts';
+import { nearest } from '../lib/nearest.ts';
 import { checkAll, type Merged } from './checks.ts';
 import type { Config, Prerequisite, Rejoin, Stack } from './config.ts';
-import type { Diagnostic } from './diagnostic.ts';
+import type { Advice, Diagnostic } from './diagnostic.ts';
 import { defaults, topFields, withDefaults, type TopFields } from './fields.ts';
-import { adviceForTop } from './hints.ts';
-import { concealProblem } from './private-file.ts';
-import { defaultService, readPrerequisites, readServices, type KindTable } from './read-entries.ts';
+import { adviceForTop, general } from './hints.ts';
+import { meantBy } from './other-words.ts';
+import { oneLineOf, plainOf } from './plain.ts';
+import type { ListContext } from './prerequisite-list.ts';
+import { defaultService, readPrerequisites, readServices, surroundingOf, type KindTable } from './read-entries.ts';
+import { rewriteTopKey } from './rewrite/hint.ts';
 import { foreignComments, Source, startOfFile, type SourceText } from './source-text.ts';
 import { validate } from './validate.ts';
-import { entryOf, nameOf, parseYaml } from './yaml.ts';
+import { entryOf, nameOf, parseYaml, type Entry, type Node } from './yaml.ts';
 
 export type ReadResult =
   | { readonly config: Config; readonly diagnostics?: never }
@@ -40,18 +44,23 @@ export function readConfig(
   surroundings: Surroundings = { quorumDevice: false, pcsd: true },
 ): ReadResult {
   const sources = texts.map(text => new Source(text));
-  const parts = sources.flatMap((source, index) => readFile(source, index === 0, kinds) ?? []);
+  const parts: FilePart[] = [];
+  for (const [index, source] of sources.entries()) {
+    const earlier = parts.flatMap(part => part.prerequisites.map(({ name }) => name));
+    const part = readFile({ source, kinds, earlier }, index === 0);
+    if (part) parts.push(part);
+  }
   const merged = mergeFiles(parts, surroundings);
   const implicit = implicitPrerequisites(merged, kinds);
   // Check references between entries only if every file could be parsed. An unparsed file may define the prerequisites
   // that would seem to be missing.
   if (parts.length === sources.length) checkAll(merged, implicit);
 
-  const diagnostics = sources.flatMap(source => source.diagnostics());
   // If any file is unreadable for other users, no message quotes any file. A "did you mean" hint for a public file
   // could otherwise reveal a name from the private one.
-  const isPrivate = sources.some(source => source.isPrivate);
-  if (diagnostics.length > 0) return { diagnostics: isPrivate ? diagnostics.map(concealProblem) : diagnostics };
+  const concealed = sources.some(source => source.isPrivate);
+  const diagnostics = sources.flatMap(source => source.diagnostics({ concealed }));
+  if (diagnostics.length > 0) return { diagnostics };
 
   const { top, services } = merged;
   const foreign = foreignComments(texts);
@@ -74,6 +83,8 @@ export function readConfig(
   return { config: deepFreeze(config) };
 }
 
+const aboveList = 'put the lines `version: 1` and `prerequisites:` above the list';
+
 /** The settings of one file. `units` is null if the file does not list services. */
 type FilePart = Pick<Merged, 'top' | 'prerequisites'> & { readonly units: Merged['units'] | null };
 
@@ -81,33 +92,47 @@ type FilePart = Pick<Merged, 'top' | 'prerequisites'> & { readonly units: Merged
  * Parses and validates one configuration file. Returns null if it has syntax errors or is not a YAML mapping, because
  * its settings are then unknown.
  */
-function readFile(source: Source, isMain: boolean, kinds: KindTable): FilePart | null {
+function readFile(context: ListContext, isMain: boolean): FilePart | null {
+  const { source, kinds } = context;
   const root = parseYaml(source);
   if (!root) return null;
   if (root === 'empty') {
     const hint = 'it needs at least the line `version: 1`';
     // Commenting out all lines of a drop-in is a way to switch it off.
-    if (isMain) source.report(startOfFile, 'empty-file', 'the file is empty', { hint });
+    if (isMain) source.report(startOfFile, 'empty-file', 'the file is empty', general(hint));
     return { top: {}, prerequisites: [], units: null };
   }
 
   if (!isMap(root)) {
     const message = `the file must be a mapping of keys to values, not ${nameOf(root)}`;
-    return source.report(root, 'wrong-type', message, { hint: 'begin with the line `version: 1`' });
+    return source.report(root, 'wrong-type', message, general(isSeq(root) ? aboveList : 'begin with the line `version: 1`'));
   }
   if (isMain && !entryOf(root, 'version')) {
     const hint = 'begin the file with the line `version: 1`';
-    source.report(startOfFile, 'missing-key', '`version` is missing', { hint });
+    source.report(startOfFile, 'missing-key', '`version` is missing', general(hint));
   }
 
   const prerequisites = entryOf(root, 'prerequisites')?.value;
   const services = entryOf(root, 'services');
   const only = (key: string) => key !== 'prerequisites' && key !== 'services';
+  const advise = (entry: Entry) => adviceForUnknown(entry, root, kinds);
   return {
-    top: validate(topFields, root, source, { only, advise: entry => adviceForTop(entry, prerequisites) }) ?? {},
-    prerequisites: readPrerequisites(prerequisites, source, kinds),
+    top: validate(topFields, root, source, { only, advise }) ?? {},
+    prerequisites: readPrerequisites(prerequisites, context),
     units: services ? readServices(services, source, kinds) : null,
   };
+}
+
+function adviceForUnknown(entry: Entry, root: Node, kinds: KindTable): Advice {
+  const unused = Object.keys(topFields.shape).filter(key => !entryOf(root, key));
+  const misspelt = nearest(entry.key.source, unused);
+  // Under `service`, goss lists what must be running, and not what to start.
+  const namesCluster = /corosync|pacemaker/.test(oneLineOf(plainOf(entry.value) ?? ''));
+  if (namesCluster && meantBy(entry.key.source, unused) === 'services') return {};
+  if (misspelt !== undefined && misspelt !== 'services') return {};
+
+  const prerequisites = entryOf(root, 'prerequisites')?.value;
+  return rewriteTopKey(entry, surroundingOf(prerequisites, kinds)) ?? general(adviceForTop(entry, prerequisites));
 }
 
 /**

@@ -8,12 +8,18 @@ import { leavesOf, type ConditionSpec } from '../kinds/spec.ts';
 import { quote } from '../lib/terminal-text.ts';
 import { completeUnitName, isUnitName, unitType } from '../systemd/unit-name.ts';
 import type { Prerequisite, Service } from './config.ts';
+import type { Advice } from './diagnostic.ts';
 import * as fields from './fields.ts';
-import { asList, withUnitKinds } from './habits.ts';
-import { adviceForKind, adviceForPrerequisite, meantBy } from './hints.ts';
-import type { Source, SourceSpan } from './source-text.ts';
-import { allowedKeys, didYouMean, reportUnknownKey, validate } from './validate.ts';
-import { entriesOf, entryOf, follow, isNothing, nameOf, placeOf, textOf } from './yaml.ts';
+import { asList } from './habits.ts';
+import { adviceForKind, adviceForPrerequisite, adviceForServices, general } from './hints.ts';
+import { meantBy } from './other-words.ts';
+import { oneLineOf, type Fields } from './plain.ts';
+import { listPrerequisites, type ListContext, type Listed } from './prerequisite-list.ts';
+import { rewriteEntry, rewriteSection, type Surrounding } from './rewrite/hint.ts';
+import { allowedKeys } from './schema-paths.ts';
+import { Source, type SourceSpan } from './source-text.ts';
+import { didYouMean, reportUnknownKey, validate } from './validate.ts';
+import { entriesOf, entryOf, follow, isNothing, nameOf, parseYaml, placeOf, textOf } from './yaml.ts';
 import type { Entry, MapNode, Node } from './yaml.ts';
 
 /**
@@ -55,32 +61,53 @@ const commonKeys = allowedKeys(fields.commonFields);
 const pollingKeys = allowedKeys(fields.pollingFields);
 const sharedKeys = [...commonKeys, ...pollingKeys];
 
-export function readPrerequisites(written: Node | undefined, source: Source, kinds: KindTable): DeclaredPrerequisite[] {
-  const node = written && withUnitKinds(written);
+export function readPrerequisites(section: Node | undefined, context: ListContext): DeclaredPrerequisite[] {
   // An empty `prerequisites:` key is valid and means no prerequisites, because a user may comment out all its entries.
-  if (node && !isMap(node) && !isNothing(node)) {
-    const hint = 'such as `data: { mount: /srv/data }` under it';
-    const found = isSeq(node) ? 'a list of other things' : nameOf(node);
-    const message = `\`prerequisites\` must be a list of units or a mapping of names, not ${found}`;
-    source.report(node, 'wrong-type', message, { hint });
+  if (!section || isNothing(section)) return [];
+
+  const { source, kinds } = context;
+  const where = surroundingOf(section, kinds);
+  const listed = listPrerequisites(section, context);
+  if (!listed) {
+    const advice = rewriteSection(section, where) ?? general('list units under it, or items such as `- mount: PATH`');
+    source.report(section, 'wrong-type', `\`prerequisites\` must be a list or a mapping, not ${nameOf(section)}`, advice);
+    return [];
   }
 
-  const entries = entriesOf(node);
-  const extra = entries[fields.mostPrerequisites];
-  if (extra) source.report(extra.key, 'too-many', `more than ${fields.mostPrerequisites} prerequisites`);
-  return entries.slice(0, fields.mostPrerequisites).map(entry => readPrerequisite(entry, source, kinds));
+  const extra = listed[fields.mostPrerequisites];
+  if (extra) source.report(extra.entry.key, 'too-many', `more than ${fields.mostPrerequisites} prerequisites`);
+  return listed.slice(0, fields.mostPrerequisites).map(({ entry, item }) =>
+    source.withOneRemedy(
+      () => readPrerequisite({ entry, item }, source, kinds),
+      () => rewriteEntry(entry, item, where),
+    ),
+  );
 }
 
-function readPrerequisite(entry: Entry, source: Source, kinds: KindTable): DeclaredPrerequisite {
+/** Returns what a hint must know to show prerequisites that fit into `section` and are valid. */
+export function surroundingOf(section: Node | undefined, kinds: KindTable): Surrounding {
+  const isValid = (meant: Fields): boolean => {
+    const source = new Source({ file: '', text: oneLineOf({ name: meant }) });
+    const root = parseYaml(source);
+    const [entry] = root === null || root === 'empty' ? [] : entriesOf(root);
+    if (entry) readPrerequisite({ entry }, source, kinds);
+    return source.diagnostics().length === 0;
+  };
+  return { section, isValid };
+}
+
+function readPrerequisite({ entry, item }: Listed, source: Source, kinds: KindTable): DeclaredPrerequisite {
   const { key: at, value: map } = entry;
   const name = at.source;
   const nameIsFine = fields.prerequisiteName.test(name);
   if (!nameIsFine) {
     const hint = `use letters, digits, \`-\`, \`_\` and \`.\`, at most ${fields.longestName}, and start with a letter or digit`;
-    source.report(at, 'bad-name', `${quote(name)} cannot be the name of a prerequisite`, { hint });
+    source.report(at, 'bad-name', `${quote(name)} cannot be the name of a prerequisite`, general(hint));
   }
   if (!isMap(map)) {
-    reportNoMap(entry, source, adviceForPrerequisite(entry, nameIsFine));
+    const advice = adviceForPrerequisite(entry);
+    if (item) source.report(item, 'wrong-type', 'this item is neither a unit nor a mapping with a kind', advice);
+    else reportNoMap(entry, source, advice);
     return { name, source, at, kind: undefined, after: [], starts: [], prerequisite: null };
   }
 
@@ -110,7 +137,7 @@ function readOutermost(kind: TableKind, map: MapNode, scope: Scope): ConditionSp
     const hint = 'remove it, because muster polls only kinds without events';
     for (const { key } of map.items.filter(({ key }) => pollingKeys.includes(key.source))) {
       const message = `\`${key.source}\` has no effect on ${whose}, because the system reports every change`;
-      scope.source.report(key, 'not-polled', message, { hint });
+      scope.source.report(key, 'not-polled', message, general(hint));
     }
   };
 
@@ -129,9 +156,9 @@ export function isPolled(spec: ConditionSpec, kinds: KindTable): boolean {
   return leavesOf(spec).some(({ kind }) => kinds[kind]?.polled === true);
 }
 
-function reportNoMap({ key, value }: Entry, source: Source, hint: string): null {
+function reportNoMap({ key, value }: Entry, source: Source, advice: Advice): null {
   const message = `${quote(key.source)} must be a mapping, not ${nameOf(value)}`;
-  return source.report(placeOf(value, key), 'wrong-type', message, { hint });
+  return source.report(placeOf(value, key), 'wrong-type', message, advice);
 }
 
 /** Returns the names in the list under `key`, and reports a name that occurs twice. */
@@ -174,9 +201,7 @@ export function readServices(
   const value = asList(written);
   if (!isSeq(value) || value.items.length === 0) {
     const message = `\`services\` must be a list of units, not ${isSeq(value) ? 'an empty one' : nameOf(value)}`;
-    return source.report(placeOf(value, key), 'wrong-type', message, {
-      hint: 'such as `- pcsd` or `- { unit: pacemaker, attempts: 5 }` under it; the default is corosync, pacemaker and pcsd',
-    });
+    return source.report(placeOf(value, key), 'wrong-type', message, adviceForServices(value, false));
   }
 
   const services = value.items.flatMap(item => readService(item, source, kinds) ?? []);
@@ -201,8 +226,8 @@ function readService(node: Node, source: Source, kinds: KindTable): DeclaredServ
 
   const [only, second] = node.items;
   if (only && !second && isMap(only.value) && !Object.hasOwn(fields.serviceFields.shape, only.key.source)) {
-    const hint = `such as \`{ unit: ${only.key.source}, attempts: 5 }\``;
-    return source.report(only.key, 'missing-key', `${quote(only.key.source)} is not a field of a service`, { hint });
+    const advice = adviceForServices(node, true);
+    return source.report(only.key, 'missing-key', `${quote(only.key.source)} is not a field of a service`, advice);
   }
 
   const given = validate(fields.serviceFields, node, source);
@@ -226,8 +251,8 @@ function readUnit(at: Node, source: Source): Mention | null {
   const name = completeUnitName(text);
   const type = unitType(name) ?? 'unit';
   if (type !== 'service') {
-    const hint = 'to wait for it, write a prerequisite `{ unit: … }`';
-    return source.report(at, 'bad-value', `${quote(text)} is a ${type}, and muster starts services only`, { hint });
+    const hint = 'to wait for it, move it to `prerequisites`';
+    return source.report(at, 'bad-value', `${quote(text)} is a ${type}, and muster starts services only`, general(hint));
   }
   if (isUnitName(name)) return { name, source, at };
 
@@ -240,7 +265,7 @@ function readUnit(at: Node, source: Source): Mention | null {
 }
 
 function readReady(entry: Entry, source: Source, kinds: KindTable): ConditionSpec | null {
-  if (!isMap(entry.value)) return reportNoMap(entry, source, 'such as `ready: { tcp: "127.0.0.1:2224" }`');
+  if (!isMap(entry.value)) return reportNoMap(entry, source, general('such as `ready: { tcp: "127.0.0.1:2224" }`'));
   const scope = { source, kinds, common: [], depth: 0, isReady: true };
   const kind = chooseKind(entry.value, entry.key, scope);
   const spec = kind && readSpec(kind, entry.value, scope);
@@ -289,7 +314,7 @@ function chooseKind(map: MapNode, owner: SourceSpan, scope: Scope): TableKind | 
       scope.depth > 0
         ? 'write two parts, each with one kind'
         : 'write two prerequisites, each with one kind: all of them have to be met';
-    return source.report(second, 'two-kinds', `a second kind beside ${quote(kind.key)}`, { hint });
+    return source.report(second, 'two-kinds', `a second kind beside ${quote(kind.key)}`, general(hint));
   }
 
   if (kind.onlyReady !== true || scope.isReady) return kind;
@@ -314,7 +339,8 @@ function reportNoKind(map: MapNode, owner: SourceSpan, { source, kinds, common, 
 
   if (!meant) return source.report(owner, 'no-kind', 'a kind is missing, so there is nothing to wait for', { allowed });
   const hint = advise(meant.source);
-  return source.report(meant, 'unknown-kind', `unknown kind ${quote(meant.source)}`, { allowed, hint });
+  const outline = didYouMean(meantBy(meant.source, allowed));
+  return source.report(meant, 'unknown-kind', `unknown kind ${quote(meant.source)}`, { allowed, hint, outline });
 }
 
 /**
@@ -329,7 +355,7 @@ function readSpec(kind: TableKind, map: MapNode, scope: Scope, refused: readonly
   for (const entry of unknown) {
     if (common.includes(entry.key.source)) {
       const message = `\`${entry.key.source}\` belongs to the whole prerequisite, not to a part`;
-      source.report(entry.key, 'not-of-parts', message, { hint: 'write it beside the outermost combination' });
+      source.report(entry.key, 'not-of-parts', message, general('write it beside the outermost combination'));
     } else reportUnknownKey(entry, map, source, { allowed });
   }
 
@@ -354,7 +380,7 @@ function readParts({ path, form }: Required<TableKind>['parts'], map: MapNode, s
   const parts = nodes.map(part => {
     if (!isMap(part)) {
       const message = `${quote(key.source)}: a part must be a mapping with a kind, not ${nameOf(part)}`;
-      return source.report(placeOf(part, key), 'wrong-type', message, { hint: 'such as `{ mount: /srv/data }`' });
+      return source.report(placeOf(part, key), 'wrong-type', message, general('such as `{ mount: /srv/data }`'));
     }
     const start = part.items[0]?.key ?? part;
     if (depth > deepestNesting)

@@ -5,7 +5,8 @@
 import { Lexer, LineCounter } from 'yaml';
 import { redactFileText } from '../lib/redact.ts';
 import { printable } from '../lib/terminal-text.ts';
-import { commonCause, type Diagnostic, type Problem } from './diagnostic.ts';
+import { concealProblem } from './private-file.ts';
+import { commonCause, type Advice, type Diagnostic, type Problem } from './diagnostic.ts';
 
 /** A file as it was read. */
 export interface SourceText {
@@ -43,6 +44,16 @@ const unreadable = '\ufffd';
 const oddCharacter =
   /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f-\u0084\u0086-\u009f\ufffd\ufffe\uffff]|\r(?!\n)|\p{Surrogate}/gu;
 
+/** A problem, and its hint for the case that the file is private. */
+interface Found {
+  readonly problem: Diagnostic;
+  readonly outline: string | undefined;
+}
+
+function withAdvice(problem: Diagnostic, { allowed, hint, outline, isGeneral }: Advice): Found {
+  return { problem: { ...problem, allowed, hint: hint && redactFileText(hint) }, outline: isGeneral ? hint : outline };
+}
+
 /** A file that is being read. It collects its problems, in any order. */
 export class Source {
   /** The text without a byte order mark. It is empty if the file is too large. */
@@ -51,7 +62,7 @@ export class Source {
   private readonly saved: SourceText;
   private readonly isTooLarge: boolean;
   private readonly lines = new LineCounter();
-  private readonly found: Diagnostic[] = [];
+  private readonly found: Found[] = [];
 
   constructor(saved: SourceText) {
     this.saved = saved;
@@ -77,10 +88,23 @@ export class Source {
     const { length } = Array.from(restOfLine.slice(0, Math.max(end - from, 0)));
 
     const [code, message, advice = {}] = found.length < mostProblems ? problem : theRest;
-    const { allowed, hint } = typeof advice === 'function' ? advice() : advice;
-    const words = { code, message: redactFileText(printable(message)), allowed, hint: hint && redactFileText(hint) };
-    found.push({ severity: 'error', ...words, file: this.saved.file, line, column, length });
+    const place = { file: this.saved.file, line, column, length };
+    const bare: Diagnostic = { severity: 'error', code, message: redactFileText(printable(message)), ...place };
+    found.push(withAdvice(bare, typeof advice === 'function' ? advice() : advice));
     return null;
+  }
+
+  /**
+   * Runs `read`. If that reports problems and `remedy` knows one hint that removes them all, only the first problem
+   * stays, with that hint.
+   */
+  withOneRemedy<Result>(read: () => Result, remedy: () => Advice | undefined): Result {
+    const before = this.found.length;
+    const result = read();
+    const first = this.found[before];
+    const advice = first && this.found.length <= mostProblems ? remedy() : undefined;
+    if (first && advice) this.found.splice(before, Infinity, withAdvice(first.problem, advice));
+    return result;
   }
 
   /**
@@ -93,11 +117,14 @@ export class Source {
 
   /**
    * Returns the file's problems sorted by position, with ties in the order reported. If one mistake in saving the file
-   * explains them, such as Mac line ends, it returns only that.
+   * explains them, such as Mac line ends, it returns only that. With `concealed`, they repeat nothing of the file.
    */
-  diagnostics(): Diagnostic[] {
+  diagnostics({ concealed } = { concealed: false }): Diagnostic[] {
     const cause = this.found.length > 0 && commonCause(this.saved.file, this.saved.text);
-    return cause ? [cause] : this.found.toSorted((a, b) => a.line - b.line || a.column - b.column);
+    const all = cause ? [{ problem: cause, outline: cause.hint }] : this.found;
+    return all
+      .map(({ problem, outline }) => (concealed ? concealProblem(problem, outline) : problem))
+      .toSorted((a, b) => a.line - b.line || a.column - b.column);
   }
 
   /**

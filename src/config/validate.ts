@@ -5,7 +5,10 @@ import { nearest } from '../lib/nearest.ts';
 import { printable, quote } from '../lib/terminal-text.ts';
 import type { Advice, DiagnosticCode } from './diagnostic.ts';
 import { respell } from './habits.ts';
-import { adviceForOptional, adviceForSeveral, meantBy } from './hints.ts';
+import { adviceForKey, adviceForSeveral, general } from './hints.ts';
+import { meantBy } from './other-words.ts';
+import { oneLineOf, type Plain } from './plain.ts';
+import { allowedKeys, exampleAt } from './schema-paths.ts';
 import type { Source } from './source-text.ts';
 import { entriesOf, entryOf, follow, nameOf, placeOf, textOf, type Entry, type Node } from './yaml.ts';
 
@@ -18,7 +21,7 @@ interface Options {
    */
   readonly only?: (key: string) => boolean;
   /** Returns a hint for an unknown key, in addition to the list of allowed keys. */
-  readonly advise?: (entry: Entry) => string | undefined;
+  readonly advise?: (entry: Entry) => Advice;
 }
 
 /**
@@ -64,27 +67,45 @@ function reportIssue(issue: Issue, { schema, map, source, advise, firstKey }: Fa
     const allowed = allowedKeys(schema, issue.path);
     const unknown = new Set(issue.keys);
     for (const entry of entriesOf(node))
-      if (unknown.has(entry.key.source)) reportUnknownKey(entry, node, source, { allowed, hint: advise?.(entry) });
+      if (unknown.has(entry.key.source)) reportUnknownKey(entry, node, source, { allowed, advise });
     return;
   }
 
   if (missing !== undefined) {
     // A missing key has no position, so the error points at the parent key or the first key. Underlining the whole
     // mapping would not help the user.
-    source.report(key ?? firstKey ?? map, 'missing-key', `${quote(missing)} is missing`);
+    source.report(key ?? firstKey ?? map, 'missing-key', `${quote(missing)} is missing`, {
+ outline: `add ${quote(missing)}` });
     return;
   }
 
   const [code, message, advice = {}] = problemOf(issue, node);
-  source.report(placeOf(node, key), code, key ? `${quote(key.source)}: ${message}` : message, advice);
+  const outline = outlineOf(issue, schema);
+  source.report(placeOf(node, key), code, key ? `${quote(key.source)}: ${message}` : message, { ...advice, outline });
+}
+
+/** Says what a field takes, from the schema alone. */
+function outlineOf(issue: Issue, schema: Schema): string | undefined {
+  if (issue.code === 'invalid_value') return `write one of these: ${issue.values.map(String).join(', ')}`;
+  const example = exampleAt(schema, issue.path) as Plain | undefined;
+  if (example !== undefined) return `write a value such as \`${oneLineOf(example)}\``;
+  const rule = issue.code === 'invalid_type' ? `must be ${typeNames[issue.expected] ?? issue.expected}` : outOfRange(issue);
+  return rule && `it ${rule}`;
 }
 
 /** Reports an unknown key with a "did you mean" hint. The hint never suggests a key that the mapping already has. */
-export function reportUnknownKey(entry: Entry, map: Node, source: Source, { allowed = [], hint }: Advice): void {
+export function reportUnknownKey(entry: Entry, map: Node, source: Source, { allowed, advise }: Known): void {
   source.report(entry.key, 'unknown-key', `unknown key ${quote(entry.key.source)}`, () => {
+    const own = advise?.(entry);
+    if (own?.hint !== undefined) return { allowed, ...own };
     const unused = allowed.filter(key => !entryOf(map, key));
-    return { allowed, hint: hint ?? adviceForOptional(entry, map) ?? didYouMean(meantBy(entry.key.source, unused)) };
+    return { allowed, ...general(adviceForKey(entry, map, allowed) ?? didYouMean(meantBy(entry.key.source, unused))) };
   });
+}
+
+interface Known {
+  readonly allowed: readonly string[];
+  readonly advise?: Options['advise'];
 }
 
 export function didYouMean(word: string | undefined): string | undefined {
@@ -166,26 +187,3 @@ function amount(origin: string, limit: string, count: string): string {
   return `be ${limit} ${count}`;
 }
 
-/**
- * The internal properties of a zod schema that lead to its nested schemas. muster follows them to list the allowed keys
- * in an error message.
- */
-interface Definition {
-  readonly shape?: Readonly<Record<string, Schema>>;
-  readonly innerType?: Schema;
-  readonly in?: Schema;
-  readonly element?: Schema;
-  readonly valueType?: Schema;
-  readonly options?: readonly Schema[];
-}
-
-/** Returns the keys of the strict object that the schema expects at `path`, or none if it expects no object there. */
-export function allowedKeys(schema: Schema | undefined, path: readonly PropertyKey[] = []): readonly string[] {
-  const definition: object = schema?._zod.def ?? {};
-  const { shape = {}, innerType, in: input, element, valueType, options }: Definition = definition;
-  const inner = innerType ?? input ?? options?.find(option => allowedKeys(option).length > 0);
-  if (inner) return allowedKeys(inner, path);
-  const [step, ...rest] = path;
-  if (step === undefined) return Object.keys(shape);
-  return allowedKeys(typeof step === 'number' ? element : (shape[String(step)] ?? valueType), rest);
-}

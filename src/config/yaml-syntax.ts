@@ -1,6 +1,7 @@
 /** Turns the errors of the YAML parser into problems that point at the cause and say how to fix it. */
 import type { Document, ErrorCode, YAMLError } from 'yaml';
 import type { Problem } from './diagnostic.ts';
+import { reportMixedForms } from './mixed-forms.ts';
 import { span, tokensOf, type Source, type SourceSpan } from './source-text.ts';
 
 /** muster reports at most this many unclosed brackets, because each costs a pass through the text. */
@@ -16,6 +17,8 @@ export function checkSyntax({ errors, warnings, directives }: Document.Parsed, s
     source.report(spanOf(exhausted, text), ...tooDeep);
     return false;
   }
+
+  if (errors.length > 0 && reportMixedForms(source)) return false;
 
   const isOtherVersion = directives.yaml.version !== '1.2';
   if (isOtherVersion) reportSyntax(source, span(0, Infinity), 'the file must be YAML 1.2', 'remove the `%YAML` line');
@@ -42,7 +45,7 @@ export function checkSyntax({ errors, warnings, directives }: Document.Parsed, s
 }
 
 function reportSyntax(source: Source, at: SourceSpan, message: string, hint: string): void {
-  source.report(at, 'yaml-syntax', message, { hint });
+  source.report(at, 'yaml-syntax', message, { hint, isGeneral: true });
 }
 
 /** Returns the offsets at which the errors with this code begin. */
@@ -90,14 +93,14 @@ function spanOf({ pos: [start, end] }: YAMLError, text: string): SourceSpan {
 function problemOf({ code, message, pos: [start] }: YAMLError, text: string): Problem {
   if (/\[[\da-f.]*:[\da-f:.]+(%[\w.-]+)?\]:?$/i.test(text.slice(Math.max(0, start - 80), start))) {
     const hint = 'put quotes around the address and its port, such as `"[fd00::1]:3260"`';
-    return ['yaml-syntax', 'YAML reads the brackets of this IPv6 address as a list', { hint }];
+    return ['yaml-syntax', 'YAML reads the brackets of this IPv6 address as a list', { hint, isGeneral: true }];
   }
   if (message.startsWith('Missing ,')) {
     const hint = 'separate the entries by commas, or put quotes around a value with brackets or quotes in it';
-    return ['yaml-syntax', 'a `,` is missing before this', { hint }];
+    return ['yaml-syntax', 'a `,` is missing before this', { hint, isGeneral: true }];
   }
   const sentence = sentences[code] ?? message.slice(0, 1).toLowerCase() + message.slice(1, 200);
-  return [code === 'MULTIPLE_DOCS' ? 'several-documents' : 'yaml-syntax', sentence, { hint: hints[code] }];
+  return [code === 'MULTIPLE_DOCS' ? 'several-documents' : 'yaml-syntax', sentence, { hint: hints[code], isGeneral: true }];
 }
 
 const sentences: Readonly<Partial<Record<ErrorCode, string>>> = {
@@ -160,7 +163,7 @@ function reportUnclosed(errors: readonly YAMLError[], source: Source): void {
 
     const start = open.at(-1) ?? pos[0];
     const hint = `put \`${closing}\` after its last entry`;
-    if (!reported.has(start)) source.report(span(start), 'yaml-syntax', `this \`${opening}\` is not closed`, { hint });
+    if (!reported.has(start)) source.report(span(start), 'yaml-syntax', `this \`${opening}\` is not closed`, { hint, isGeneral: true });
     reported.add(start);
   }
 }

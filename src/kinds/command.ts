@@ -4,7 +4,7 @@
  */
 import * as z from 'zod/mini';
 import { formatDuration } from '../lib/duration.ts';
-import { redactFileText, redactOutput, redactWords, withoutPiecesOf } from '../lib/redact.ts';
+import { redactOutput, redactWords, withoutPiecesOf } from '../lib/redact.ts';
 import { duration, noted } from '../lib/schema.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
@@ -23,9 +23,10 @@ const argument = z
   .string({ error: 'each argument must be text: put numbers and `true` or `false` in quotes' })
   .check(z.refine(text => !text.includes('\0'), { error: 'an argument cannot have a NUL character in it' }));
 const noProgram = 'must name a program first, such as `["systemctl", "is-system-running"]`';
+const noList = 'must be a list of the program and its arguments, because there is no shell';
 const argv = noted(
   z
-    .array(argument, { error: ({ input }) => badCommand(input) })
+    .array(argument, { error: noList })
     .check(z.refine(([name = '']) => name !== '', noProgram)),
   { examples: [['chronyc', 'waitsync', '1', '0.5']] },
 );
@@ -48,7 +49,7 @@ export const command = polledKind({
   key: 'command',
   metWhen: 'the command exits with 0, or with `exit:`, and its output matches `contains:`',
   schema,
-  describe: ({ command }) => `command ${shorten(redactWords(command).join(' '), 80)}`,
+  describe: ({ command }) => `command ${shorten(shownCommand(command), 80)}`,
   conceal: settings => concealed(settings, { command: programOnly(settings.command) }),
   afterReboot: (_settings, node) => byLastBoot(node, 'muster cannot tell what its command depends on', [unitFolder]),
   poll: (settings, ports) => ({ look: signal => look(settings, ports, signal), tryTimeout: settings.tryTimeout }),
@@ -64,12 +65,15 @@ function programOnly([first, ...rest]: readonly [string, ...string[]]): readonly
   return rest.length === 0 ? [program] : [program, placeholder];
 }
 
-function badCommand(input: unknown): string {
-  if (typeof input === 'string' && /[|<>;&$`*]/.test(input))
-    return 'must be a list of the program and its arguments; there is no shell: name one (`["sh", "-c", "…"]`), or say with `contains` what the output has to match';
-  const example =
-    typeof input === 'string' ? redactFileText(input).trim().split(/\s+/).slice(0, 6) : ['chronyc', 'waitsync', '1'];
-  return `must be a list of the program and its arguments (there is no shell), such as \`${JSON.stringify(example)}\``;
+/** Returns the command without its secrets, and quoted so that a shell would pass the same arguments. */
+function shownCommand(command: readonly string[]): string {
+  const shown = redactWords(command).map((word, index) => {
+    // What stands for a secret needs no quotes, and neither do the signs of a usual option such as `--to=a,b`.
+    const own = word.replaceAll(word === command[index] ? placeholder : '***', 'x');
+    const bare = index === 0 ? own : own.replaceAll(/[=,+%]/g, 'x');
+    return shellQuote(bare) === bare ? word : shellQuote(word);
+  });
+  return shown.join(' ');
 }
 
 async function look(settings: Settings, { commands }: Ports, signal: AbortSignal): Promise<Observation> {
@@ -78,7 +82,7 @@ async function look(settings: Settings, { commands }: Ports, signal: AbortSignal
   // The administrator's command runs outside the systemd sandbox of muster's own service. Inside it, a command that
   // passes in a shell could fail at boot.
   const result = await commands.run(real.command, { timeout: tryTimeout, signal, outside: true });
-  const name = shorten(redactWords(command).join(' '), 40);
+  const name = shorten(shownCommand(command), 40);
   if (result.spawnError !== undefined) return notStarted(command[0], result.spawnError);
   if (result.timedOut) {
     return unmet(

@@ -259,9 +259,17 @@ export const findings = {
     'This node was in standby, and `standby: clear` took it out after the start.',
     'Nothing. To keep a node in standby when it starts, set `standby: keep` or remove the key.',
   ),
+  'still-required': note(
+    'A required prerequisite has a `timeout`. That ends one attempt or a run by hand, but a boot waits for it without a limit.',
+    'To start the cluster without it after that time, add `required: false`. Otherwise remove `timeout`.',
+  ),
   'stop-order': warning(
     'At shutdown, systemd may stop a unit or mount of the file while pacemaker still needs it. A resource that then fails to stop gets the node fenced. Mounts in /etc/fstab are ordered already. A resource, or a unit that starts after the cluster, cannot also stop after it.',
     'Run `muster plan --fix` or `muster install`. They write `After=` lines for muster-stop-order.target, as each run of muster does.',
+  ),
+  'taken-literally': warning(
+    'A value in the file has a pipe, a variable or a placeholder, or one list item holds a whole command line. muster uses no shell and no templates, so the prerequisite tests something else.',
+    'Write the value itself, and each argument as an item of its own. For a pipe, name a shell: `command: [sh, -c, "a | b"]`.',
   ),
   'target-refused': warning(
     'systemd refused to start network-online.target or resource-agents-deps.target. muster starts them early, so that corosync does not wait for them later.',

@@ -56,7 +56,7 @@ export const problems = {
   },
   'wrong-type': {
     words: 'a value has the wrong type',
-    cause: 'There is text instead of a number, or one word instead of a list. In YAML 1.2, `yes` and `no` are text.',
+    cause: 'There is text instead of a number or a list, or a prerequisite has a value without a kind.',
     remedy: 'Do what the line below the message says.',
   },
   'bad-value': {

@@ -18,6 +18,11 @@ describe('the examples', () => {
     expect(stack).toEqual(['corosync.service', 'pacemaker.service', 'pcsd.service']);
   });
 
+  it.each(names)('%s has no timeout on a required entry', name => {
+    const { prerequisites } = readConfig([source(name)]).config ?? {};
+    expect(prerequisites?.filter(({ required, timeout }) => required && timeout !== undefined)).toEqual([]);
+  });
+
   it('starter file holds a node up by nothing that it would not wait for anyway', () => {
     const nothing = readConfig([{ file: 'muster.yaml', text: 'version: 1\n' }]).config;
     expect(readConfig([source('muster.yaml')]).config).toEqual({ ...nothing, sources: ['muster.yaml'] });

@@ -60,14 +60,12 @@ test.each([
   [one('address: 10.77.0.0/24'), 'is a network'],
   [one('address: 10.77.0.11/33'), 'wrong prefix length'],
   [one('tcp: [fd00::12]:3260'), 'put quotes around the address'],
-  [one('path: /a, after: network-online.target'), 'add the prerequisite `NAME: network-online.target`'],
-  [one('path: /a, after: one other'), 'write `[one, other]`'],
+  [one('path: /a, after: network-online.target'), 'add the prerequisite `network-online.target: network-online.target`'],
+  [one('path: /a, after: one other'), 'after: [one, other]'],
   [one('command: "test -e /a"'), 'there is no shell'],
   ['prerequisites:\n  a:\n    tcp: [fd00::12]:3260', 'put quotes around the address'],
   ['prerequisites: { services: [pcsd.service] }', 'remove its indentation'],
   ['prerequisites: { after: iscsid.service }', 'must be a mapping'],
-  ['prerequisites: { net: eth0 }', 'write its suffix'],
-  ['prerequisites: [iscsid, /srv/data]', 'must be a list of units or a mapping'],
   ['services: [corosync, pacemaker, { unit: a, ready: { unit: b, start: yes } }]', '`start` is only for prerequisites'],
 ])('%s gets one message', (typed, words) => {
   expect(read(typed).diagnostics?.map(({ message, hint }) => `${message}; ${hint}`)).toEqual([

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, kinds } from '../../src/kinds/spec.ts';
+import { conditionOf, describeSpec, kinds } from '../../src/kinds/spec.ts';
 import type { ScriptedAnswer } from '../harnesses/simulation/commands.ts';
 import { testContract } from './contract.ts';
 import { commands } from './explanations/commands.ts';
@@ -28,6 +28,16 @@ for (const [spec, argv] of [
 }
 
 describe('command: explanations', () => testExplanations(commands));
+
+it.each([
+  [['echo', 'a', '|', 'wc'], "echo a '|' wc"],
+  [['test', '-e', '$HOME/a b', ''], "test -e '$HOME/a b' ''"],
+  [['A=b', '--to=a,b'], "'A=b' --to=a,b"],
+  [['tool', '--password', 'se cret', '*'], "tool --password *** '*'"],
+  [['sh', '-c', 'tool --password=secret'], "sh -c 'tool --password=***'"],
+] as const)('the command %j is shown as a shell needs it', (command, shown) => {
+  expect(describeSpec(specOf('command', { ...check, command }))).toBe(`command ${shown}`);
+});
 
 describe('command', () => {
   it.each([

@@ -62,12 +62,15 @@ export async function bootNodeOf(question: BootQuestion): Promise<BootNode> {
  */
 const unattended: Milliseconds = 120_000;
 
+/** Reports up to version 0.3.0 have no quotes around the arguments of a command. */
+const withoutQuotes = (text: string): string => text.replaceAll(/'\\''|'/g, '');
+
 /** Returns the node as one prerequisite sees it, with the result that it had at the last boot. */
 export function seenBy({ name, spec, implicit }: Prerequisite, node: BootNode): BootNode {
   async function lastBoot(dependsOn: readonly string[]): ReturnType<RunningNode['lastBoot']> {
     const run = await node.lastBootRun();
-    const text = describeSpec(spec);
-    const then = run?.prerequisites.find(one => one.text === text);
+    const text = withoutQuotes(describeSpec(spec));
+    const then = run?.prerequisites.find(one => withoutQuotes(one.text) === text);
 
     if (run === undefined || then === undefined) return 'never';
     if (then.state !== 'met') return 'missed';

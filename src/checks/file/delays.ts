@@ -126,6 +126,18 @@ export function checkOptional({ config }: NodeFacts): Finding[] {
   return [{ code: 'no-timeout', severity: 'note', message, remedy: `give ${each} a limit, for example timeout: 1min` }];
 }
 
+/** Reports a `timeout` on a required prerequisite, because people write it for "then start without it". */
+export function checkRequiredTimeouts({ config }: NodeFacts): Finding[] {
+  const behind = behindTheGate(config);
+  const timed = config.prerequisites.filter(({ required, timeout }) => required && timeout !== undefined);
+  const names = timed.map(({ name }) => name).filter(name => !behind.has(name));
+  if (names.length === 0) return [];
+  const [are, it] = names.length === 1 ? ['is', 'it'] : ['are', 'them'];
+  const message = `${joinNames(names, mostNamed)} ${are} required, so a boot waits for ${it} without a limit. The timeout ends only one attempt, or a run by hand`;
+  const remedy = `to start the cluster without ${it} after the timeout, add \`required: false\`; otherwise remove \`timeout\``;
+  return [{ code: 'still-required', severity: 'note', message, remedy }];
+}
+
 /** Checks whether systemd could kill muster while it still waits, or a starting daemon before its `startTimeout`. */
 export async function checkTimeouts(node: NodeFacts): Promise<Finding[]> {
   const own = await ownTimeout(node);

@@ -4,12 +4,14 @@ import {
   checkGap,
   checkIscsiLogin,
   checkOptional,
+  checkRequiredTimeouts,
   checkRequires,
   checkSleeps,
   checkTimeouts,
   isSleep,
   unitTimeouts,
 } from '../../../src/checks/file/delays.ts';
+import { findings } from '../../../src/checks/run.ts';
 import { plainService } from '../../support/unit-details.ts';
 import { factsWith } from '../support/looked.ts';
 
@@ -155,4 +157,22 @@ describe('the time limits of systemd', () => {
 it('a wait for the iSCSI login unit to be inactive is no wait for a login', () => {
   const file = 'prerequisites: { quiet: { unit: iscsi.service, state: inactive } }';
   expect(checkIscsiLogin(factsWith({ file }))).toEqual([]);
+});
+
+describe('a timeout on a required prerequisite', () => {
+  const file = `prerequisites:
+  a: { path: /a, timeout: 20s }
+  b: { path: /b, timeout: 20s, required: false }
+  c: { path: /c }`;
+
+  it('gets a note that names `required: false`', () => {
+    const [note, ...more] = checkRequiredTimeouts(factsWith({ file }));
+    expect([note?.code, note?.severity, more]).toEqual(['still-required', 'note', []]);
+    expect(note?.message).toMatch(/^a is required, so a boot waits for it without a limit/);
+    expect(note?.remedy).toContain('`required: false`');
+  });
+
+  it('gets no note in a run', async () => {
+    expect((await findings(factsWith({ file }))).map(({ code }) => code)).not.toContain('still-required');
+  });
 });

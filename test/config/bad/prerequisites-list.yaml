@@ -1,3 +1,6 @@
 version: 1
 prerequisites:
-  - { mount: /srv/data }
+  - iscsid
+  - /srv/data
+  - name: nas
+    tcp: nas:2049

@@ -169,14 +169,14 @@ const times: Site[] = [
     ],
   },
   {
-    when: 'what is optional has no time of its own',
+    when: 'entries do not mean what they seem to',
     config: `deadline: 4min
 prerequisites:
   archive: { path: /srv/archive, required: false }
   spool:   { path: /srv/spool, required: false, timeout: 1min }
-  scratch: { path: /srv/scratch }
+  scratch: { path: /srv/%H, timeout: 1min }
 `,
-    found: ['no-timeout note: archive … after 4min'],
+    found: ['taken-literally warning: scratch', 'no-timeout note: archive … after 4min', 'still-required note: scratch'],
   },
   {
     when: 'drop-ins with sleeps were left behind',

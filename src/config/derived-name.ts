@@ -1,0 +1,53 @@
+/** Derives the name of a prerequisite that the file gives without one. */
+import { longestName } from './fields.ts';
+import { isFields, type Fields, type Plain } from './plain.ts';
+
+/** Turns any text into a valid name, or into an empty text. It leaves room for a number after a duplicate. */
+export function asName(text: string): string {
+  const name = text.replaceAll(/[^\w.-]+/g, '-').replace(/^[^A-Za-z0-9]+/, '');
+  return name.slice(0, longestName - 5);
+}
+
+/** Names a prerequisite after its unit, so `drbd@r0.service` becomes `drbd-r0`. */
+export function nameOfUnit(unit: string): string {
+  return asName(unit.replace(/\.service$/, '')) || 'unit';
+}
+
+/** Names a prerequisite after its kind and subject, so `mount: /srv/data` becomes `mount-srv-data`. */
+export function nameOfCondition(kind: string, value: Plain | undefined): string {
+  if (kind === 'unit' && typeof value === 'string') return nameOfUnit(value);
+  const subject = asName(subjectOf(kind, value));
+  return asName(`${kind}-${subject}`).replace(/-+$/, '');
+}
+
+/** Names a prerequisite after its first field, which must be the kind. */
+export function nameOfFields(fields: Fields): string {
+  const [kind = 'unit', value] = Object.entries(fields)[0] ?? [];
+  return nameOfCondition(kind, value);
+}
+
+/** Every user can read names. So a name has nothing that reports hide: no argument, and of a URL only the host. */
+function subjectOf(kind: string, value: Plain | undefined): string {
+  const [first] = [value].flat();
+  if (first === undefined || first === null || isFields(first)) return '';
+
+  const text = String(first);
+  if (kind === 'command') return /^(?:[\w./-]*\/)?([\w.-]+)$/.exec(text)?.[1] ?? '';
+  if (kind === 'http') return text.includes('@') ? '' : (URL.parse(text)?.hostname ?? '');
+  if (kind === 'device') return text.slice(text.lastIndexOf('/') + 1);
+  return ['clock', 'corosync-config', 'sbd', 'peers', 'all', 'any'].includes(kind) ? '' : text;
+}
+
+/** Returns a function that hands out each name once. A name that is in use gets a number. */
+export function uniqueNames(inUse: Iterable<string>): (name: string) => string {
+  const taken = new Set(inUse);
+  const lastNumbers = new Map<string, number>();
+  return name => {
+    let number = lastNumbers.get(name) ?? 1;
+    let unique = name;
+    while (taken.has(unique)) unique = `${name}-${++number}`;
+    lastNumbers.set(name, number);
+    taken.add(unique);
+    return unique;
+  };
+}

@@ -1,0 +1,70 @@
+/** Finds the key of muster.yaml that a person meant by another word. */
+import { nearest } from '../lib/nearest.ts';
+
+/**
+ * For each key of muster.yaml, the words that users of systemd, Compose, Ansible or Kubernetes may write instead. They
+ * feed the "did you mean" hints, and are listed without `-` and `_`.
+ */
+const otherWords = Object.entries({
+  after: 'depends dependson dependencies needs wants requires',
+  requires: 'require',
+  required: 'mandatory require critical',
+  every: 'interval period periodseconds poll retry delay sleep frequency',
+  timeout: 'wait maxwait waittimeout deadline timeoutsec timeoutstartsec',
+  tryTimeout: 'timeoutseconds connecttimeout',
+  deadline: 'timeout maxwait timeoutsec timeoutstartsec',
+  startTimeout: 'timeout',
+  attempts: 'retries tries retry maxattempts restarts',
+  stable: 'settle stabletime holdfor',
+  description: 'comment note',
+  unit: 'service name daemon systemd systemdservice',
+  fstype: 'type fs filesystem',
+  mount: 'fs filesystem mountpoint requiresmountsfor',
+  options: 'opts',
+  type: 'filetype',
+  status: 'statuscode',
+  writable: 'rw readwrite',
+  device: 'disk lun blockdevice volume',
+  path: 'file directory folder exists',
+  space: 'freespace diskspace diskfree df',
+  free: 'min minfree available size',
+  count: 'min minimum number',
+  pause: 'delay sleep wait',
+  stopAfterPacemaker: 'stoporder stopafter',
+  link: 'interface nic iface bond vlan',
+  address: 'ip ipaddress ipaddr ipv4 ipv6',
+  route: 'gateway gw defaultroute',
+  clock: 'ntp time timesync chrony',
+  tcp: 'port host connect server addr',
+  unix: 'socket',
+  http: 'url uri',
+  resolve: 'dns hostname',
+  ping: 'icmp',
+  command: 'exec script cmd shell run check program test healthcheck',
+  exit: 'exitcode exitstatus rc returncode status',
+  contains: 'match matches regex grep output pattern stdout body searchregex',
+  ca: 'cacert cafile',
+  peers: 'nodes members',
+  all: 'and allof',
+  any: 'or anyof oneof',
+  atLeast: 'minimum',
+  prerequisites: 'requirements waitfor conditions dependencies',
+  services: 'units daemons start',
+}).flatMap(([meant, words]) => words.split(' ').map(word => ({ word, meant })));
+const meanings = Map.groupBy(otherWords, ({ word }) => word);
+
+/** Returns a key without the differences between `on_timeout`, `on-timeout` and `OnTimeout`. */
+export function plainWord(word: string): string {
+  return word.slice(0, 64).toLowerCase().replaceAll(/[-_]/g, '');
+}
+
+/** Returns the first allowed word of which `word` is a synonym. */
+export function synonymOf(word: string, allowed: readonly string[]): string | undefined {
+  return meanings.get(plainWord(word))?.find(({ meant }) => allowed.includes(meant))?.meant;
+}
+
+/** Returns the first allowed word of which `word` is a synonym, or else the allowed word with the nearest spelling. */
+export function meantBy(word: string, allowed: readonly string[]): string | undefined {
+  // `on_timeout` is spelt much like `tryTimeout`, but says what happens and not when.
+  return synonymOf(word, allowed) ?? (/^on[-_A-Z]/.test(word) ? undefined : nearest(word, allowed));
+}

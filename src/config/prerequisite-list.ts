@@ -1,0 +1,97 @@
+/** Turns the value of `prerequisites`, which may be a list, into entries with names. */
+import { isMap, isScalar, isSeq } from 'yaml';
+import { quote } from '../lib/terminal-text.ts';
+import { completeUnitName, isUnitName } from '../systemd/unit-name.ts';
+import { nameOfCondition, nameOfUnit, uniqueNames } from './derived-name.ts';
+import { entryAt, fieldNames, hasSuffix, mapAt, withUnitKind } from './habits.ts';
+import { plainOf } from './plain.ts';
+import type { KindTable } from './read-entries.ts';
+import type { Source } from './source-text.ts';
+import { entriesOf, textOf, type Entry, type Node } from './yaml.ts';
+
+/** One prerequisite with its name. `item` is the list item, if the file gives it no name. */
+export interface Listed {
+  readonly entry: Entry;
+  readonly item?: Node | undefined;
+}
+
+export interface ListContext {
+  readonly source: Source;
+  readonly kinds: KindTable;
+  /** The names in earlier files. An item without a name must not replace one of them by chance. */
+  readonly earlier: readonly string[];
+}
+
+/** Returns the prerequisites in the order of the file, or undefined if `node` is neither a list nor a mapping. */
+export function listPrerequisites(node: Node, context: ListContext): Listed[] | undefined {
+  if (isMap(node)) return node.items.map(entry => ({ entry: withUnitKind(entry) }));
+  if (isSeq(node)) return fromItems(node.items, context);
+  return hasSuffix(node) ? fromItems([node], context) : undefined;
+}
+
+function fromItems(items: readonly Node[], { source, kinds, earlier }: ListContext): Listed[] {
+  const units = namesOfUnits(items.filter(isUnit));
+  const named = new Set(items.filter(item => isNamed(item, kinds)));
+  const given = [...named].flatMap(entriesOf).map(({ key }) => key.source);
+  const unique = uniqueNames([...earlier, ...units.values(), ...given]);
+
+  const listed = items.flatMap((item): Listed[] => {
+    if (named.has(item)) return entriesOf(item).map(entry => ({ entry: withUnitKind(entry) }));
+    if (!isUnit(item)) return [{ entry: entryAt(unique(derivedName(item, kinds)), item), item }];
+
+    const name = units.get(item);
+    // An alias repeats the same node, and a unit counts once.
+    units.delete(item);
+    return name === undefined ? [] : [{ entry: entryAt(name, mapAt(item, [['unit', item]])), item }];
+  });
+  reportDuplicates(listed, source);
+  return listed;
+}
+
+const isUnit = (item: Node): boolean => isScalar(item) && isUnitName(completeUnitName(textOf(item)));
+
+/**
+ * Names the first item of each unit. Two units can yield the same name, such as `a@b` and `a-b`, so the second gets its
+ * place among the units appended.
+ */
+function namesOfUnits(units: readonly Node[]): Map<Node, string> {
+  const byName = new Map<string, Node>();
+  for (const [unit] of Map.groupBy(units, each => completeUnitName(textOf(each))).values()) {
+    const name = nameOfUnit(textOf(unit));
+    if (unit) byName.set(byName.has(name) ? `${name}-${byName.size + 1}` : name, unit);
+  }
+  return new Map(Array.from(byName, ([name, unit]) => [unit, name]));
+}
+
+/** People write these keys in several items, for the kind `unit`. So they are no names. */
+const unitWords = ['name', 'service', 'systemd', 'daemon'];
+
+/** Tells `- data: { mount: … }` from `- mount: …`. A name may be that of a kind, as in `- clock: { clock: … }`. */
+function isNamed(item: Node, kinds: KindTable): boolean {
+  const isNamedEntry = ({ key: { source: key }, value }: Entry): boolean => {
+    const kind = Object.hasOwn(kinds, key) ? kinds[key] : undefined;
+    if (kind?.parts) return false;
+    if (isMap(value)) return true;
+    if (unitWords.includes(key) || fieldNames.includes(key)) return false;
+    if (!kind) return entriesOf(item).length === 1 || hasSuffix(value);
+    return hasSuffix(value) && !kind.schema.safeParse({ [key]: textOf(value) }).success;
+  };
+  return entriesOf(item).length > 0 && entriesOf(item).every(isNamedEntry);
+}
+
+function derivedName(item: Node, kinds: KindTable): string {
+  const kind = entriesOf(item).find(({ key }) => Object.hasOwn(kinds, key.source));
+  if (!kind) return 'item';
+  const [subject = kind.value] = isSeq(kind.value) ? kind.value.items : [];
+  return nameOfCondition(kind.key.source, plainOf(subject));
+}
+
+function reportDuplicates(listed: readonly Listed[], source: Source): void {
+  const firstLines = new Map<string, number>();
+  for (const { key } of listed.map(({ entry }) => entry)) {
+    const line = firstLines.get(key.source);
+    const advice = { hint: 'give one of the two another name', isGeneral: true } as const;
+    if (line === undefined) firstLines.set(key.source, source.lineOf(key));
+    else source.report(key, 'duplicate-key', `${quote(key.source)} is given twice: first in line ${line}`, advice);
+  }
+}

@@ -1,0 +1,106 @@
+/** Words the hint that shows a refused part of the file in muster's form. It shows only what muster would accept. */
+import { isDeepStrictEqual } from 'node:util';
+import { isSeq } from 'yaml';
+import { printable } from '../../lib/terminal-text.ts';
+import { nameOfFields, uniqueNames } from '../derived-name.ts';
+import type { Advice } from '../diagnostic.ts';
+import { isFields, oneLineOf, pairsOf, plainOf, type Fields, type Plain } from '../plain.ts';
+import { entriesOf, entryOf, isNothing, type Entry, type Node } from '../yaml.ts';
+import type { Remarks } from './bare-value.ts';
+import { meantByEntry, meantByItem, type Meant } from './entries.ts';
+
+/** The place that the rewritten prerequisites must fit into. */
+export interface Surrounding {
+  /** The value of `prerequisites`. */
+  readonly section: Node | undefined;
+  readonly isValid: (fields: Fields) => boolean;
+}
+
+type Valid = Meant & { readonly fields: Fields };
+interface Rewritten {
+  readonly meant: readonly Valid[];
+  readonly remarks: Remarks;
+}
+
+function rewrite(node: Node, { isValid }: Surrounding, guess: (typed: Plain, remarks: Remarks) => Meant[]): Rewritten | undefined {
+  const typed = plainOf(node);
+  // Any header may be a secret, so no hint repeats one.
+  if (typed === undefined || /headers?":/i.test(JSON.stringify(typed))) return undefined;
+
+  const remarks: Remarks = new Set();
+  const meant = guess(typed, remarks);
+  const isUsable = (one: Meant): one is Valid => one.fields !== undefined && isValid(one.fields);
+  return meant.length > 0 && meant.every(isUsable) ? { meant, remarks } : undefined;
+}
+
+/** Returns the hint for an entry with a name, or for a list item without one. */
+export function rewriteEntry({ key, value }: Entry, item: Node | undefined, where: Surrounding): Advice | undefined {
+  const found = rewrite(item ?? value, where, (typed, remarks) =>
+    item ? meantByItem(typed, remarks) : meantByEntry(key.source, typed, remarks),
+  );
+  if (!found || (onlyRenamesKeys(value, found) && (item !== undefined || found.meant[0]?.name === key.source)))
+    return undefined;
+  return adviceFrom(`write this ${isSeq(where.section) ? 'item' : 'entry'} as`, found, where);
+}
+
+/** "Did you mean" is the shorter hint for a key that is only misspelt. */
+function onlyRenamesKeys(value: Node, { meant: [first, second] }: Rewritten): boolean {
+  const typed = plainOf(value);
+  if (!first || second || !isFields(typed) || entryOf(value, '<<') || 'host' in typed) return false;
+  return isDeepStrictEqual(Object.values(typed), Object.values(first.fields));
+}
+
+/** Returns the hint for an unknown top-level key that says what to wait for. */
+export function rewriteTopKey({ key, value }: Entry, where: Surrounding): Advice | undefined {
+  const found = rewrite(value, where, (typed, remarks) => meantByEntry(key.source, typed, remarks));
+  // Any word could be a unit, so a word under an unknown key proves nothing.
+  const isWild = (one: Valid) => one.name !== undefined && 'unit' in one.fields && entriesOf(value).length === 0;
+  if (!found || found.meant.some(isWild)) return undefined;
+  return adviceFrom('remove it, and add under `prerequisites:`', found, where);
+}
+
+/** Returns the hint for a `prerequisites` that is one text. */
+export function rewriteSection(section: Node, where: Surrounding): Advice | undefined {
+  const found = isNothing(section) ? undefined : rewrite(section, where, meantByItem);
+  if (!found) return undefined;
+  const list = (items: Plain[]) => `write \`prerequisites: ${oneLineOf(items)}\``;
+  const items = found.meant.map(asItem);
+  return { hint: withRemarks(list(items), found), outline: list(items.map(outlineOf)) };
+}
+
+function adviceFrom(lead: string, found: Rewritten, { section }: Surrounding): Advice {
+  const unique = uniqueNames(entriesOf(section).map(({ key }) => key.source));
+  const asEntry = ({ name, fields }: Valid): Fields => ({ [name ?? unique(nameOfFields(fields))]: fields });
+  const values = found.meant.map(isSeq(section) ? asItem : asEntry);
+
+  const sentence = (shown: readonly Plain[]) =>
+    `${lead} ${shown.map(value => `\`${lineIn(section, value)}\``).join(' and ')}`;
+  const outlines = values.map((value, index) => {
+    const { name, fields = {} } = found.meant[index] ?? {};
+    return name === undefined && isSeq(section) ? outlineOf(value) : { NAME: outlineOf(fields) };
+  });
+  return { hint: withRemarks(sentence(values), found), outline: sentence(outlines) };
+}
+
+function asItem({ name, fields }: Valid): Plain {
+  if (name !== undefined) return { [name]: fields };
+  const { unit, ...rest } = fields;
+  return unit !== undefined && Object.keys(rest).length === 0 ? unit : fields;
+}
+
+function lineIn(section: Node | undefined, value: Plain): string {
+  const text = isFields(value) && Object.keys(value).length === 1 ? pairsOf(value) : oneLineOf(value);
+  if (!isSeq(section)) return text;
+  return section.flow === true ? oneLineOf(value) : `- ${text}`;
+}
+
+/** Replaces all that the person typed by `…`. The keys stay, because those of a valid prerequisite are muster's own. */
+function outlineOf(value: Plain): Plain {
+  if (Array.isArray(value)) return value.map(outlineOf);
+  if (!isFields(value)) return typeof value === 'boolean' ? value : '…';
+  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, outlineOf(inner)]));
+}
+
+function withRemarks(sentence: string, { remarks }: Rewritten): string {
+  return printable([sentence, ...remarks].join('; '));
+}

@@ -1,0 +1,129 @@
+import { describe, expect, test } from 'vitest';
+import { readConfig, type ReadResult } from '../../../src/config/read-config.ts';
+import { followHints } from '../support/follow-hint.ts';
+
+const read = (text: string, isPrivate = false): ReadResult => readConfig([{ file: 'muster.yaml', text, isPrivate }]);
+const top = (text: string): string => `version: 1\n${text}\n`;
+const under = (text: string): string => top(`prerequisites:\n${text.replaceAll(/^/gm, '  ')}`);
+
+function expectOneStep(typed: string, meant: string): void {
+  const { diagnostics = [] } = read(typed);
+  expect(diagnostics).not.toEqual([]);
+  expect(read(meant).diagnostics).toBeUndefined();
+  expect(read(followHints(typed, diagnostics)), diagnostics[0]?.hint).toEqual(read(meant));
+}
+
+describe('following the hint gives a valid file with the meaning of the person', () => {
+  test.each([
+    ['- iscsid\n- /srv/data', '- iscsid\n- mount: /srv/data'],
+    ['- /dev/sdb\n- /run/app/ready', '- device: /dev/sdb\n- path: /run/app/ready'],
+    ['- http://nas:8080/health', '- http: http://nas:8080/health'],
+    ['- a.service b.service', '- a\n- b'],
+    ['- mount /srv/data', '- mount: /srv/data'],
+    ['- systemctl is-active a', '- command: [systemctl, is-active, a]'],
+    ['- name: data\n  mount: /srv/data', 'data: { mount: /srv/data }'],
+    ['- name: iscsid\n- name: multipathd.service', '- iscsid\n- multipathd'],
+    ['- name: iscsid\n  state: started', '- iscsid'],
+    ['- service: a.service\n- service: b', '- a\n- b'],
+    ['- data:\n  mount: /srv/data', 'data: { mount: /srv/data }'],
+    ['- name: Wait for SAN\n  wait_for: { host: 10.9.0.1, port: 3260 }', 'Wait-for-SAN: { tcp: "10.9.0.1:3260" }'],
+    ['- name: a\n  ansible.builtin.service: { name: iscsid, state: started }', 'a: iscsid.service'],
+    ['- service: { name: iscsid, state: started, enabled: yes }', '- iscsid'],
+    ['- mount: { path: /srv/data, state: mounted, fstype: xfs }', '- { mount: /srv/data, fstype: xfs }'],
+    ['- { name: data, type: mount, path: /srv/data }', 'data: { mount: /srv/data }'],
+    ['- uri: { url: "http://nas/", status_code: 200 }', '- { http: "http://nas/", status: 200 }'],
+    ['- { host: nas, port: 2049 }', '- tcp: nas:2049'],
+    ['- shell: multipath -ll | grep -q active', '- command: [sh, -c, "multipath -ll | grep -q active"]'],
+    ['- mount: [/a, /b]', '- mount: /a\n- mount: /b'],
+    ['- moutn: /srv/data', 'moutn: { mount: /srv/data }'],
+    ['- iscsid.service\n- { mount: /a, after: iscsid.service }', '- iscsid\n- { mount: /a, after: iscsid }'],
+    ['- mount: /srv/a\n- { path: /b, after: [/srv/a] }', '- mount: /srv/a\n- { path: /b, after: [mount-srv-a] }'],
+    ['- iscsid\ndata: { mount: /srv/data }', '- iscsid\n- data: { mount: /srv/data }'],
+    ['a: a.service\n- mount: /srv/data\n- b', '- a\n- mount: /srv/data\n- b'],
+    ['san: 10.9.0.1:3260', 'san: { tcp: "10.9.0.1:3260" }'],
+    ['ring: 10.77.0.11', 'ring: { address: 10.77.0.11 }'],
+    ['gateway: 10.77.0.1', 'gateway: { ping: 10.77.0.1 }'],
+    ['net: bond0', 'net: { link: bond0 }'],
+    ['store: mystore', 'store: mystore.service'],
+    ['mount: /srv/data\ntcp: nas:2049', '- mount: /srv/data\n- tcp: nas:2049'],
+    ['services: [mystore]', '- mystore'],
+    ['mounts: [/a, /b]', '- mount: /a\n- mount: /b'],
+    ['After: a.service b.target', '- a\n- b.target'],
+    ['nas: [{ tcp: "nas:2049" }, { mount: /a }]', 'nas: { all: [{ tcp: "nas:2049" }, { mount: /a }] }'],
+    ['service:\n  iscsid: { running: true, enabled: true }\n  multipathd: { running: true }', '- iscsid\n- multipathd'],
+    ['a: { service: iscsid }', 'a: iscsid.service'],
+    ['mystore: { condition: service_healthy }', '- mystore'],
+    ['a: { drbd: r0 }', 'a: { device: /dev/drbd/by-res/r0/0 }'],
+    ['drbd: r0', 'drbd: { device: /dev/drbd/by-res/r0/0 }'],
+    ['a: { lvm: vg0/data }', 'a: { device: /dev/vg0/data }'],
+    ['- lvm: vg0', 'lvm: { device: "/dev/vg0/*", count: 1 }'],
+    [
+      'db:\n  healthcheck:\n    test: [CMD, pg_isready, -q]\n    interval: 5s\n    timeout: 3s\n    retries: 5',
+      'db: { command: [pg_isready, -q], every: 5s, tryTimeout: 3s }',
+    ],
+    ['db: { tcpSocket: { port: 5432 }, periodSeconds: 5 }', 'db: { tcp: "127.0.0.1:5432", every: 5s }'],
+    ['a: { readinessProbe: { httpGet: { path: /up, port: 81 } } }', 'a: { http: "http://127.0.0.1:81/up" }'],
+    ['a: { exec: { command: [cat, /tmp/up] } }', 'a: { command: [cat, /tmp/up] }'],
+    ['a: { tcp: nas, port: 2049, retries: 5 }', 'a: { tcp: "nas:2049" }'],
+    ['a: { mount: /a, interval: 5s }', 'a: { mount: /a }'],
+    ['a: { mount: /a, timout: 5s }', 'a: { mount: /a, timeout: 5s }'],
+    ['a: { mount: /a, optional: true }', 'a: { mount: /a, required: false }'],
+    ['a: { tcp: "a:1", timeout: 20s, on_timeout: continue }', 'a: { tcp: "a:1", timeout: 20s, required: false }'],
+    [`a: { command: "grep -q 'a b' /etc/c" }`, 'a: { command: [grep, -q, a b, /etc/c] }'],
+    ['a: { command: [ping, -c, 1, nas] }', 'a: { command: [ping, -c, "1", nas] }'],
+    [
+      'a: &a { mount: /a, required: false }\nb: { <<: *a, mount: /b }',
+      'a: { mount: /a, required: false }\nb: { mount: /b, required: false }',
+    ],
+  ])('under prerequisites: %j', (typed, meant) => expectOneStep(under(typed), under(meant)));
+
+  test.each([
+    ['prerequisites: a.service b.service', '- a\n- b'],
+    ['prerequisites: iscsid', '- iscsid'],
+    ['prerequisites: [a, /srv/data]', '- a\n- mount: /srv/data'],
+    ['prerequisites: [a, b.service]\n  - mount: /srv/data', '- a\n- b\n- mount: /srv/data'],
+    ['prerequisites: [a]\n  data: { mount: /srv/data }', '- a\n- data: { mount: /srv/data }'],
+    ['prerequisites: [a]\nmount: /srv/data', '- a\n- mount: /srv/data'],
+    ['prerequisite: [a]', '- a'],
+    ['depends_on: [a, b]', '- a\n- b'],
+    ['depends_on: { a: { condition: service_completed_successfully } }', '- { unit: a, state: finished }'],
+    ['After: network-online.target\nRequiresMountsFor: /a', '- network-online.target\n- mount: /a'],
+    ['[Unit]\nAfter=a.service b.service\nRequires=a.service', '- a\n- b'],
+    [
+      'service: { iscsid: { running: true } }\nmount: { /a: { exists: true, filesystem: xfs } }',
+      '- iscsid\n- { mount: /a, fstype: xfs }',
+    ],
+    ['addr: { "tcp://nas:2049": { reachable: true, timeout: 500 } }', '- { tcp: "nas:2049", tryTimeout: 500ms }'],
+    ['file: { /a: { exists: false } }', '- { path: /a, absent: true }'],
+    ['command: { "test -e /a": { exit-status: 0 } }', '- command: [test, -e, /a]'],
+  ])('at the top level: %j', (typed, meant) => expectOneStep(top(typed), under(meant)));
+
+  test.each([
+    ['services: corosync pacemaker', 'services: [corosync, pacemaker]'],
+    ['services: [{ corosync: { attempts: 2 } }, pacemaker]', 'services: [{ unit: corosync, attempts: 2 }, pacemaker]'],
+  ])('in services: %j', (typed, meant) => expectOneStep(top(typed), top(meant)));
+});
+
+test('only the wrong item of a list is underlined', () => {
+  expect(read(under('- iscsid\n- /srv/data')).diagnostics).toMatchObject([{ line: 4, column: 5, length: 9 }]);
+});
+
+test('no hint repeats a header', () => {
+  const { diagnostics } = read(under('- { name: a, http: "http://a/", headers: { Key: zqx } }'));
+  expect(diagnostics).toHaveLength(1);
+  expect(JSON.stringify(diagnostics)).not.toContain('zqx');
+});
+
+test.each([
+  ['zqx: zqx:3260', 'write this entry as `NAME: { tcp: … }`'],
+  ['- /srv/zqx', 'write this item as `- mount: …`'],
+  ['- { name: zqx, command: zqx -k zqx }', 'write this item as `- NAME: { command: […, …, …] }`'],
+  ['zqx: { mount: /zqx, timout: 5s }', 'did you mean `timeout`?'],
+  ['zqx: { mount: /zqx, timeout: zqx }', 'write a value such as `30s`'],
+  ['zqx: { mount: /zqx, required: zqx }', 'it must be `true` or `false`'],
+  ['- zqx\nzqx: { mount: /zqx }', 'put `- ` before it'],
+])('a private file with %j gets a hint in the words of muster', (typed, hint) => {
+  const { diagnostics } = read(under(typed), true);
+  expect(diagnostics).toMatchObject([{ hint }]);
+  expect(JSON.stringify(diagnostics)).not.toContain('zqx');
+});
