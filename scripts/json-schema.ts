@@ -53,10 +53,17 @@ function listItem(all: readonly SchemaKind[]): JsonSchema {
   const named = {
     type: 'object',
     minProperties: 1,
-    propertyNames: { pattern: prerequisiteName.source, not: { enum: all.flatMap(({ key, parts }) => (parts ? key : [])) } },
+    propertyNames: {
+      pattern: prerequisiteName.source,
+      not: { enum: all.flatMap(({ key, parts }) => (parts ? key : [])) },
+    },
     additionalProperties: namedValue,
   };
-  return { if: { type: 'string' }, then: { pattern: unitPattern }, else: { anyOf: [reference('prerequisite'), named] } };
+  return {
+    if: { type: 'string' },
+    then: { pattern: unitPattern },
+    else: { anyOf: [reference('prerequisite'), named] },
+  };
 }
 
 export function fileSchema(kinds: Readonly<Record<string, SchemaKind>> = allKinds): JsonSchema {

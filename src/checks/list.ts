@@ -20,7 +20,15 @@ import { checkRequirements, checkUnitSettings } from './boot/unit-settings.ts';
 import { examineCluster, examineDisk, examineRemoteNode } from './cluster/obstacles.ts';
 import type { Examined } from './cluster/resources/examine.ts';
 import { checkResourceCircles, checkResourceUnits, checkStartedWithDaemons } from './file/circular.ts';
-import { checkGap, checkIscsiLogin, checkOptional, checkRequiredTimeouts, checkRequires, checkSleeps, checkTimeouts } from './file/delays.ts';
+import {
+  checkGap,
+  checkIscsiLogin,
+  checkOptional,
+  checkRequiredTimeouts,
+  checkRequires,
+  checkSleeps,
+  checkTimeouts,
+} from './file/delays.ts';
 import { checkGuesses } from './file/guesses.ts';
 import { checkLiteralText } from './file/literal-text.ts';
 import { checkMisplacedFiles } from './file/misplaced-files.ts';

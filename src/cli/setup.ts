@@ -101,7 +101,9 @@ function printNextBoot(call: Call, nextBoot: NextBoot): void {
   call.console.err(renderNextBoot(nextBoot, call.errStyle));
   // The exit status is 0 all the same, so the last line must leave no doubt.
   if (isAlarming(nextBoot))
-    call.console.err('WARNING: muster is installed, but the next boot would NOT start the cluster.\nFix the above before you reboot; to check: muster plan --strict\n');
+    call.console.err(
+      'WARNING: muster is installed, but the next boot would NOT start the cluster.\nFix the above before you reboot; to check: muster plan --strict\n',
+    );
 }
 
 /** Makes the cluster start at boot as it did before `muster install`. Starts and stops nothing. */

@@ -10,7 +10,7 @@ import { nearest } from '../lib/nearest.ts';
 import { printable, quote } from '../lib/terminal-text.ts';
 import { completeUnitName, isUnitName } from '../systemd/unit-name.ts';
 import type { Prerequisite, Service } from './config.ts';
-import { nameOfUnit } from './derived-name.ts';
+import { asName, nameOfUnit } from './derived-name.ts';
 import type { DiagnosticCode } from './diagnostic.ts';
 import { defaults, type TopFields } from './fields.ts';
 import { general } from './hints.ts';
@@ -72,7 +72,7 @@ function checkNames({ prerequisites, units }: Merged, implicit: readonly Prerequ
  */
 function adviceForName(name: string): string | undefined {
   if (!isUnitName(name) || completeUnitName(name) !== name) return undefined;
-  return `only names of prerequisites can stand here; to wait for that unit, write \`${nameOfUnit(name)}\` and add the prerequisite \`${nameOfUnit(name)}: ${name}\``;
+  return `only names of prerequisites can stand here; to wait for that unit, add the prerequisite \`${asName(name)}: ${name}\``;
 }
 
 /** Finds the list item that a person has named by its unit or subject, such as `iscsid.service` or `/srv/data`. */

@@ -1,6 +1,6 @@
 /** Derives the name of a prerequisite that the file gives without one. */
 import { longestName } from './fields.ts';
-import { isFields, type Fields, type Plain } from './plain.ts';
+import { wordOf, type Fields, type Plain } from './plain.ts';
 
 /** Turns any text into a valid name, or into an empty text. It leaves room for a number after a duplicate. */
 export function asName(text: string): string {
@@ -29,9 +29,7 @@ export function nameOfFields(fields: Fields): string {
 /** Every user can read names. So a name has nothing that reports hide: no argument, and of a URL only the host. */
 function subjectOf(kind: string, value: Plain | undefined): string {
   const [first] = [value].flat();
-  if (first === undefined || first === null || isFields(first)) return '';
-
-  const text = String(first);
+  const text = wordOf(first);
   if (kind === 'command') return /^(?:[\w./-]*\/)?([\w.-]+)$/.exec(text)?.[1] ?? '';
   if (kind === 'http') return text.includes('@') ? '' : (URL.parse(text)?.hostname ?? '');
   if (kind === 'device') return text.slice(text.lastIndexOf('/') + 1);

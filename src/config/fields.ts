@@ -133,7 +133,10 @@ const version = z.literal([1, '1'], { error: 'must be `1`: this muster knows no 
 
 export const topFields = z.strictObject({
   version: field(version)('the version of the file format: `1`'),
-  deadline: time('how long one attempt, or a run by hand, waits for all prerequisites; a boot then tries again, without a limit', defaults.deadline),
+  deadline: time(
+    'how long one attempt, or a run by hand, waits for all prerequisites; a boot then tries again, without a limit',
+    defaults.deadline,
+  ),
   bootWait: time(
     'how long the boot waits for the cluster; then it ends, and muster goes on waiting',
     defaults.bootWait,
@@ -176,7 +179,9 @@ export type TopFields = z.infer<typeof topFields>;
 /** The fields that every kind of prerequisite has. */
 export const commonFields = z.strictObject({
   description: field(z.string().check(z.maxLength(200)))('one line of text for reports'),
-  timeout: time('when to give up an optional prerequisite. For a required one it ends only an attempt or a run by hand: a boot has no limit'),
+  timeout: time(
+    'when to give up an optional prerequisite. For a required one it ends only an attempt or a run by hand: a boot has no limit',
+  ),
   required: flag('`false`: if it does not come, start the cluster without it; the run then ends `degraded`', true),
   after: names('names of prerequisites that must be met before muster checks this one', []),
   stable: timeOrZero('how long it must stay met without interruption', 0),
@@ -252,7 +257,7 @@ export const serviceFields = z.strictObject({
     defaults.readyTimeout,
   ),
   requires: names(
-    'names of prerequisites that only this service needs. After pacemaker, the service waits for them and corosync does not. Other services cannot wait by themselves, so muster waits before corosync',
+    'prerequisites that only this service needs; corosync waits for them too, unless the service comes after pacemaker',
     [],
   ),
   required: flag(

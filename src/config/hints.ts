@@ -78,11 +78,19 @@ export function adviceForKind(word: string): string | undefined {
 /** Returns a hint for a key that muster has no use for, or whose value means `required`, as `optional: true` does. */
 export function adviceForKey({ key, value }: Entry, map: Node, allowed: readonly string[]): string | undefined {
   if (key.source === '<<') return 'muster does not merge mappings, so write the fields themselves in its place';
+  if (/^(retries|tries|until|register)$/.test(key.source) && !allowed.includes('attempts'))
+    return 'remove it, because muster checks until the prerequisite is met';
+  if (key.source === 'before' && allowed.includes('after'))
+    return 'remove it, and name this one in `after` of the other';
+  if (key.source === 'name' && allowed.includes('after'))
+    return 'write the name before the other fields: `NAME: { … }`';
   const requirement: Fields | undefined = requirementIn(plainWord(key.source), textOf(value));
   if (!requirement) return undefined;
   if (entryOf(map, 'required')) return 'remove it, because `required` says the same';
   const line = `\`${pairsOf(requirement)}\``;
-  return allowed.includes('required') ? `write ${line}` : `remove it, and write ${line} beside the kind of a prerequisite`;
+  return allowed.includes('required')
+    ? `write ${line}`
+    : `remove it, and write ${line} beside the kind of a prerequisite`;
 }
 
 /**

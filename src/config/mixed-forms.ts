@@ -2,6 +2,7 @@
 import { printable } from '../lib/terminal-text.ts';
 import { completeUnitName } from '../systemd/unit-name.ts';
 import { nameOfCondition, nameOfUnit } from './derived-name.ts';
+import { commonFields } from './fields.ts';
 import { span, type Source } from './source-text.ts';
 
 interface Line {
@@ -20,7 +21,11 @@ export function reportMixedForms(source: Source): boolean {
   const [first, ...rest] = head === -1 ? [] : lines.slice(head);
   const end = rest.findIndex(line => line.indent === 0 && !isItem(line));
   const below = end === -1 ? rest : rest.slice(0, end);
-  if (first && (reportClosedList(first, below, source) || reportOtherForm(below, source))) return true;
+  if (
+    first &&
+    (reportClosedList(first, below, source) || reportUnitWithFields(below, source) || reportOtherForm(below, source))
+  )
+    return true;
   return reportUnitFile(lines, source);
 }
 
@@ -42,23 +47,52 @@ function reportClosedList(head: Line, [next]: readonly Line[], source: Source): 
   return true;
 }
 
+/** Reports a field below an item that is only the name of a unit. */
+function reportUnitWithFields(below: readonly Line[], source: Source): boolean {
+  const units = below.filter(({ text, indent }, index) => {
+    const next = below[index + 1];
+    return /^- [\w@.-]+$/.test(text) && next !== undefined && next.indent > indent && /^\w+: /.test(next.text);
+  });
+  for (const line of units) {
+    const hint = `write this line as ${shown([`- unit: ${line.text.slice(2)}`])}`;
+    source.report(placeOf(line), 'yaml-syntax', 'a unit with fields needs its kind', {
+      hint,
+      outline: 'write `- unit: …`',
+    });
+  }
+  return units.length > 0;
+}
+
+/** Says how a line with a key becomes part of the list above it. */
+function intoList({ text }: Line): string {
+  const [key = ''] = text.split(':');
+  if (Object.hasOwn(commonFields.shape, key)) return 'indent it by two more spaces';
+  return text.endsWith(':') ? 'put `- ` before it, and indent its fields by two more spaces' : 'put `- ` before it';
+}
+
 function reportOtherForm(below: readonly Line[], source: Source): boolean {
   const [first] = below;
   if (!first || !/^(- |[\w.-]+:)/.test(first.text)) return false;
   const isOdd = (line: Line) => (isItem(first) ? /^[\w.-]+:/.test(line.text) : isItem(line));
   const odd = below.filter(line => line.indent === first.indent && isOdd(line));
   // YAML allows the list under `name:` to begin in the column of the name.
-  if (!isItem(first) && below.some(line => line.text.endsWith(':') && below[below.indexOf(line) + 1] === odd[0])) return false;
+  if (!isItem(first) && below.some(line => line.text.endsWith(':') && below[below.indexOf(line) + 1] === odd[0]))
+    return false;
 
   for (const line of odd) {
     if (isItem(first)) {
-      const more = line.text.endsWith(':') ? ', and indent its fields by two more spaces' : '';
-      const hint = `put \`- \` before it${more}`;
-      source.report(placeOf(line), 'yaml-syntax', 'this line is no item of the list above it', { hint, isGeneral: true });
+      const hint = intoList(line);
+      source.report(placeOf(line), 'yaml-syntax', 'this line is no item of the list above it', {
+        hint,
+        isGeneral: true,
+      });
     } else {
       const hint = `write this line as ${shown([withName(line.text.slice(2).trim())])}`;
       const outline = 'write `NAME: { … }` in place of `- …`';
-      source.report(placeOf(line), 'yaml-syntax', 'a list item cannot stand among entries with names', { hint, outline });
+      source.report(placeOf(line), 'yaml-syntax', 'a list item cannot stand among entries with names', {
+        hint,
+        outline,
+      });
     }
   }
   return odd.length > 0;
@@ -66,6 +100,7 @@ function reportOtherForm(below: readonly Line[], source: Source): boolean {
 
 function withName(item: string): string {
   const [, kind, value = ''] = /^(?:\{ *)?([\w-]+): +([^,}]*)/.exec(item) ?? [];
+  if (item.startsWith('/')) return withName(`mount: ${item}`);
   if (kind === undefined) return `${nameOfUnit(item)}: ${completeUnitName(item)}`;
   if (value.startsWith('{')) return item;
   return `${nameOfCondition(kind, value)}: ${item.startsWith('{') ? item : `{ ${item} }`}`;

@@ -40,7 +40,7 @@ const otherWords = Object.entries({
   http: 'url uri',
   resolve: 'dns hostname',
   ping: 'icmp',
-  command: 'exec script cmd shell run check program test healthcheck',
+  command: 'exec script cmd shell run check program test healthcheck execstartpre execcondition',
   exit: 'exitcode exitstatus rc returncode status',
   contains: 'match matches regex grep output pattern stdout body searchregex',
   ca: 'cacert cafile',

@@ -32,8 +32,13 @@ export function plainOf(root: Node): Plain | undefined {
     }
     if (!isMap(node)) return node.items.map(convert);
 
-    const { '<<': merged, ...own } = Object.fromEntries(node.items.map(({ key, value }) => [key.source, convert(value)]));
-    const inherited = [merged].flat().filter(isFields).flatMap(Object.entries<Plain>);
+    const { '<<': merged, ...own } = Object.fromEntries(
+      node.items.map(({ key, value }) => [key.source, convert(value)]),
+    );
+    const inherited = [merged]
+      .flat()
+      .filter(isFields)
+      .flatMap(Object.entries<Plain>);
     return { ...own, ...Object.fromEntries(inherited.toReversed()), ...own };
   };
   const value = convert(root);

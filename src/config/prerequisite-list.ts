@@ -63,8 +63,8 @@ function namesOfUnits(units: readonly Node[]): Map<Node, string> {
   return new Map(Array.from(byName, ([name, unit]) => [unit, name]));
 }
 
-/** People write these keys in several items, for the kind `unit`. So they are no names. */
-const unitWords = ['name', 'service', 'systemd', 'daemon'];
+/** Before a unit, these keys are another word for the kind or say how systemd relates to it. So they are no names. */
+const unitWords = /^(name|service|systemd|daemon|before|conflicts|requires|wants)$/i;
 
 /** Tells `- data: { mount: … }` from `- mount: …`. A name may be that of a kind, as in `- clock: { clock: … }`. */
 function isNamed(item: Node, kinds: KindTable): boolean {
@@ -72,7 +72,7 @@ function isNamed(item: Node, kinds: KindTable): boolean {
     const kind = Object.hasOwn(kinds, key) ? kinds[key] : undefined;
     if (kind?.parts) return false;
     if (isMap(value)) return true;
-    if (unitWords.includes(key) || fieldNames.includes(key)) return false;
+    if (unitWords.test(key) || fieldNames.includes(key)) return false;
     if (!kind) return entriesOf(item).length === 1 || hasSuffix(value);
     return hasSuffix(value) && !kind.schema.safeParse({ [key]: textOf(value) }).success;
   };

@@ -105,7 +105,12 @@ function readFile(context: ListContext, isMain: boolean): FilePart | null {
 
   if (!isMap(root)) {
     const message = `the file must be a mapping of keys to values, not ${nameOf(root)}`;
-    return source.report(root, 'wrong-type', message, general(isSeq(root) ? aboveList : 'begin with the line `version: 1`'));
+    return source.report(
+      root,
+      'wrong-type',
+      message,
+      general(isSeq(root) ? aboveList : 'begin with the line `version: 1`'),
+    );
   }
   if (isMain && !entryOf(root, 'version')) {
     const hint = 'begin the file with the line `version: 1`';

@@ -70,7 +70,12 @@ export function readPrerequisites(section: Node | undefined, context: ListContex
   const listed = listPrerequisites(section, context);
   if (!listed) {
     const advice = rewriteSection(section, where) ?? general('list units under it, or items such as `- mount: PATH`');
-    source.report(section, 'wrong-type', `\`prerequisites\` must be a list or a mapping, not ${nameOf(section)}`, advice);
+    source.report(
+      section,
+      'wrong-type',
+      `\`prerequisites\` must be a list or a mapping, not ${nameOf(section)}`,
+      advice,
+    );
     return [];
   }
 
@@ -252,7 +257,12 @@ function readUnit(at: Node, source: Source): Mention | null {
   const type = unitType(name) ?? 'unit';
   if (type !== 'service') {
     const hint = 'to wait for it, move it to `prerequisites`';
-    return source.report(at, 'bad-value', `${quote(text)} is a ${type}, and muster starts services only`, general(hint));
+    return source.report(
+      at,
+      'bad-value',
+      `${quote(text)} is a ${type}, and muster starts services only`,
+      general(hint),
+    );
   }
   if (isUnitName(name)) return { name, source, at };
 
@@ -337,7 +347,13 @@ function reportNoKind(map: MapNode, owner: SourceSpan, { source, kinds, common, 
     else reportUnknownKey(entry, map, source, { allowed: common });
   }
 
-  if (!meant) return source.report(owner, 'no-kind', 'a kind is missing, so there is nothing to wait for', { allowed });
+  if (!meant) {
+    const hint = 'write its fields beside the kind that they belong to, as in `{ unit: …, required: false }`';
+    return source.report(owner, 'no-kind', 'a kind is missing, so there is nothing to wait for', {
+      allowed,
+      ...general(hint),
+    });
+  }
   const hint = advise(meant.source);
   const outline = didYouMean(meantBy(meant.source, allowed));
   return source.report(meant, 'unknown-kind', `unknown kind ${quote(meant.source)}`, { allowed, hint, outline });

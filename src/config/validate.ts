@@ -75,7 +75,8 @@ function reportIssue(issue: Issue, { schema, map, source, advise, firstKey }: Fa
     // A missing key has no position, so the error points at the parent key or the first key. Underlining the whole
     // mapping would not help the user.
     source.report(key ?? firstKey ?? map, 'missing-key', `${quote(missing)} is missing`, {
- outline: `add ${quote(missing)}` });
+      outline: `add ${quote(missing)}`,
+    });
     return;
   }
 
@@ -89,7 +90,8 @@ function outlineOf(issue: Issue, schema: Schema): string | undefined {
   if (issue.code === 'invalid_value') return `write one of these: ${issue.values.map(String).join(', ')}`;
   const example = exampleAt(schema, issue.path) as Plain | undefined;
   if (example !== undefined) return `write a value such as \`${oneLineOf(example)}\``;
-  const rule = issue.code === 'invalid_type' ? `must be ${typeNames[issue.expected] ?? issue.expected}` : outOfRange(issue);
+  const rule =
+    issue.code === 'invalid_type' ? `must be ${typeNames[issue.expected] ?? issue.expected}` : outOfRange(issue);
   return rule && `it ${rule}`;
 }
 
@@ -186,4 +188,3 @@ function amount(origin: string, limit: string, count: string): string {
     return count === '1' && limit === 'at least' ? 'not be empty' : `have ${limit} ${count} characters`;
   return `be ${limit} ${count}`;
 }
-

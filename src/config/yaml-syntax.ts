@@ -100,7 +100,11 @@ function problemOf({ code, message, pos: [start] }: YAMLError, text: string): Pr
     return ['yaml-syntax', 'a `,` is missing before this', { hint, isGeneral: true }];
   }
   const sentence = sentences[code] ?? message.slice(0, 1).toLowerCase() + message.slice(1, 200);
-  return [code === 'MULTIPLE_DOCS' ? 'several-documents' : 'yaml-syntax', sentence, { hint: hints[code], isGeneral: true }];
+  return [
+    code === 'MULTIPLE_DOCS' ? 'several-documents' : 'yaml-syntax',
+    sentence,
+    { hint: hints[code], isGeneral: true },
+  ];
 }
 
 const sentences: Readonly<Partial<Record<ErrorCode, string>>> = {
@@ -163,7 +167,8 @@ function reportUnclosed(errors: readonly YAMLError[], source: Source): void {
 
     const start = open.at(-1) ?? pos[0];
     const hint = `put \`${closing}\` after its last entry`;
-    if (!reported.has(start)) source.report(span(start), 'yaml-syntax', `this \`${opening}\` is not closed`, { hint, isGeneral: true });
+    if (!reported.has(start))
+      source.report(span(start), 'yaml-syntax', `this \`${opening}\` is not closed`, { hint, isGeneral: true });
     reported.add(start);
   }
 }

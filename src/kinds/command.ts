@@ -3,8 +3,9 @@
  * process group of the command ends with each try.
  */
 import * as z from 'zod/mini';
+import { wordsOfLine } from '../lib/command-line.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { redactOutput, redactWords, withoutPiecesOf } from '../lib/redact.ts';
+import { redactFileText, redactOutput, redactWords, withoutPiecesOf } from '../lib/redact.ts';
 import { duration, noted } from '../lib/schema.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
@@ -23,10 +24,9 @@ const argument = z
   .string({ error: 'each argument must be text: put numbers and `true` or `false` in quotes' })
   .check(z.refine(text => !text.includes('\0'), { error: 'an argument cannot have a NUL character in it' }));
 const noProgram = 'must name a program first, such as `["systemctl", "is-system-running"]`';
-const noList = 'must be a list of the program and its arguments, because there is no shell';
 const argv = noted(
   z
-    .array(argument, { error: noList })
+    .array(argument, { error: ({ input }) => badCommand(input) })
     .check(z.refine(([name = '']) => name !== '', noProgram)),
   { examples: [['chronyc', 'waitsync', '1', '0.5']] },
 );
@@ -74,6 +74,12 @@ function shownCommand(command: readonly string[]): string {
     return shellQuote(bare) === bare ? word : shellQuote(word);
   });
   return shown.join(' ');
+}
+
+function badCommand(input: unknown): string {
+  const isLine = typeof input === 'string' && input.length <= 200;
+  const example = isLine ? wordsOfLine(redactFileText(input)) : ['chronyc', 'waitsync', '1'];
+  return `must be a list of the program and its arguments (there is no shell), such as \`${JSON.stringify(example)}\``;
 }
 
 async function look(settings: Settings, { commands }: Ports, signal: AbortSignal): Promise<Observation> {

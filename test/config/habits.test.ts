@@ -60,7 +60,10 @@ test.each([
   [one('address: 10.77.0.0/24'), 'is a network'],
   [one('address: 10.77.0.11/33'), 'wrong prefix length'],
   [one('tcp: [fd00::12]:3260'), 'put quotes around the address'],
-  [one('path: /a, after: network-online.target'), 'add the prerequisite `network-online.target: network-online.target`'],
+  [
+    one('path: /a, after: network-online.target'),
+    'add the prerequisite `network-online.target: network-online.target`',
+  ],
   [one('path: /a, after: one other'), 'after: [one, other]'],
   [one('command: "test -e /a"'), 'there is no shell'],
   ['prerequisites:\n  a:\n    tcp: [fd00::12]:3260', 'put quotes around the address'],

@@ -39,7 +39,13 @@ test('a long subject gives a valid name', () => {
 test('a name has nothing that reports hide', () => {
   const items = ['command: [/opt/tool, zqx]', 'command: [/opt/tool -k /zqx]', 'command: [KEY=zqx, a]'];
   const urls = ['http: "http://nas/zqx?zqx"', 'http: "http://zqx:zqx@nas/"'];
-  expect(namesIn(`[${[...items, ...urls].join(', ')}]`)).toEqual(['command-tool', 'command', 'command-2', 'http-nas', 'http']);
+  expect(namesIn(`[${[...items, ...urls].join(', ')}]`)).toEqual([
+    'command-tool',
+    'command',
+    'command-2',
+    'http-nas',
+    'http',
+  ]);
 });
 
 test('a drop-in replaces an item by its name, and never by chance', () => {
@@ -52,4 +58,8 @@ test('a drop-in replaces an item by its name, and never by chance', () => {
 
 test('a name that is given twice is refused', () => {
   expect(read('[a, { a: { mount: /a } }]').diagnostics).toMatchObject([{ code: 'duplicate-key' }]);
+});
+
+test.each(['before', 'Conflicts'])('`- %s: a.service` is not read as a wait for that unit', key => {
+  expect(read(`[{ ${key}: a.service }]`).diagnostics).toMatchObject([{ code: 'unknown-kind' }]);
 });

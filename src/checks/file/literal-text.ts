@@ -23,12 +23,15 @@ interface Mistake {
   readonly remedy: string;
 }
 
-const writeValue = 'write the value itself; if it differs between nodes, put the entry in a file of /etc/muster/muster.d on each';
+const writeValue =
+  'write the value itself; if it differs between nodes, put the entry in a file of /etc/muster/muster.d on each';
 
 export function checkLiteralText({ config, files }: NodeFacts): Promise<Finding[]> {
   const owners = [
     ...config.prerequisites.map(({ name, spec }) => ({ subject: `prerequisite ${name}`, name, spec })),
-    ...config.services.flatMap(({ unit, ready }) => (ready ? { subject: `ready: of ${unit}`, name: '', spec: ready } : [])),
+    ...config.services.flatMap(({ unit, ready }) =>
+      ready ? { subject: `ready: of ${unit}`, name: '', spec: ready } : [],
+    ),
   ];
   return collect(owners, ({ subject, name, spec }) =>
     collect(leavesOf(spec).flatMap(mistakesIn), async ({ habit, field, shown, path, remedy }): Promise<Finding[]> => {
@@ -43,7 +46,7 @@ export function checkLiteralText({ config, files }: NodeFacts): Promise<Finding[
 function mistakesIn(spec: ConditionSpec): Mistake[] {
   if (spec.kind === 'unit') return inUnit(spec.settings.unit);
 
-  const settings: Readonly<Record<string, unknown>> = spec.settings;
+  const settings: Readonly<Record<string, unknown>> = { ...spec.settings };
   const real = realOf(settings);
   return Object.entries(real).flatMap(([field, value]) => {
     const isPrivate = settings[field] !== value;
@@ -57,7 +60,8 @@ function inField(field: string, text: string, isPrivate: boolean): Mistake[] {
   const habit = habitInName(field, text);
   if (!habit) return [];
   // The secrets of a URL may be anywhere in it.
-  const isSecret = isPrivate || field === 'headers' || redact(text) !== text || (field === 'http' && text.includes('@'));
+  const isSecret =
+    isPrivate || field === 'headers' || redact(text) !== text || (field === 'http' && text.includes('@'));
   const remedy = habit.what === 'several paths' ? 'write one prerequisite for each' : writeValue;
   return [{ habit, field, shown: isSecret ? undefined : habit.word, path: text, remedy }];
 }
@@ -70,7 +74,8 @@ function inCommand(words: readonly string[], isPrivate: boolean): Mistake[] {
   const line = oneLineOf([...words]);
   const isSecret = isPrivate || redactFileText(line) !== line || String(redactWords(words)) !== String(words);
   const mistake = { habit, field: 'command', shown: isSecret ? undefined : habit.word, path: habit.word };
-  if (!habit.meant) return [{ ...mistake, remedy: `${writeValue}. Of the variables, a command gets only PATH, HOME and LANG` }];
+  if (!habit.meant)
+    return [{ ...mistake, remedy: `${writeValue}. Of the variables, a command gets only PATH, HOME and LANG` }];
 
   const general = 'give each argument an item of its own, or let a shell run the line: `command: [sh, -c, "…"]`';
   return [{ ...mistake, remedy: isSecret ? general : `write \`command: ${oneLineOf([...habit.meant])}\`` }];

@@ -55,7 +55,8 @@ const operator = /^(\|\|?|\|&|&&?|;|[12&]?>>?|<|[12]?>&[12]|[12&]?>>? ?\/\S+|< ?
 
 export function habitInCommand(words: readonly string[]): Habit | undefined {
   const [program = ''] = words;
-  if (/^CMD(-SHELL)?$/.test(program)) return { what: 'a word of Compose', word: program, meant: withoutComposeWord(words) };
+  if (/^CMD(-SHELL)?$/.test(program))
+    return { what: 'a word of Compose', word: program, meant: withoutComposeWord(words) };
   return wholeLine(words) ?? splitScript(words) ?? pipeIn(words) ?? unfilled(words);
 }
 
@@ -73,7 +74,8 @@ function wholeLine(words: readonly string[]): Habit | undefined {
 
 /** `[sh, -c, test, -e, /a]` runs `test` without arguments. */
 function splitScript([program = '', option = '', script = '', ...rest]: readonly string[]): Habit | undefined {
-  if (!/^(ba|da|k|z|a)?sh$/.test(nameOf(program)) || option !== '-c' || !/^[\w./-]+$/.test(script) || rest.length === 0) return undefined;
+  if (!/^(ba|da|k|z|a)?sh$/.test(nameOf(program)) || option !== '-c' || !/^[\w./-]+$/.test(script) || rest.length === 0)
+    return undefined;
   return { what: 'a script in several items', word: script, meant: [program, option, lineOf([script, ...rest])] };
 }
 
@@ -100,7 +102,8 @@ function isOperator(words: readonly string[], index: number): boolean {
   if (/^[<>]$/.test(word) && follows(/^(test|\[|dpkg)$/)) return words[index + 1] === '/dev/null';
   // The sign may be a separator, as in `cut -d "|"`, or the pattern of grep.
   const last = before.at(-1) ?? '';
-  if (follows(/^([gm]?awk|cut|sort|psql|column|paste|join)$/) && /^(-[Fdts]|--delimiter|--\w*-?separator)$/.test(last)) return false;
+  if (follows(/^([gm]?awk|cut|sort|psql|column|paste|join)$/) && /^(-[Fdts]|--delimiter|--\w*-?separator)$/.test(last))
+    return false;
   return !/^[efz]?grep$/.test(before.findLast(each => !each.startsWith('-')) ?? '');
 }
 
@@ -108,12 +111,14 @@ function isOperator(words: readonly string[], index: number): boolean {
 function unfilled(words: readonly string[]): Habit | undefined {
   const own = ownWords(words);
   const shell = own.findIndex(word => shells.test(nameOf(word)));
-  const script = shell === -1 ? -1 : own.findIndex((word, index) => index > shell && /^(-[a-z]*c|--command)$/.test(word));
+  const script =
+    shell === -1 ? -1 : own.findIndex((word, index) => index > shell && /^(-[a-z]*c|--command)$/.test(word));
   const speaker = own.findIndex(word => withLanguage.test(nameOf(word)));
 
   for (const [index, word] of own.entries()) {
     const isScript = script !== -1 && index === script + 1;
-    const isFormat = /^--?\w*(format|fmt|printf|template)/.test(own[index - 1] ?? '') || /^--?\w*(format|fmt)=/.test(word);
+    const isFormat =
+      /^--?\w*(format|fmt|printf|template)/.test(own[index - 1] ?? '') || /^--?\w*(format|fmt)=/.test(word);
     const what = unfilledIn(word, { isScript, isForeign: isFormat || (speaker !== -1 && index > speaker) });
     if (what === undefined) continue;
     const needsOnlyShell = what === 'a variable' && words.every(each => !/\$\{?(?!HOME\b|PATH\b)\w/.test(each));
@@ -122,13 +127,17 @@ function unfilled(words: readonly string[]): Habit | undefined {
   return undefined;
 }
 
-function unfilledIn(word: string, { isScript, isForeign }: { isScript: boolean; isForeign: boolean }): Habit['what'] | undefined {
+function unfilledIn(
+  word: string,
+  { isScript, isForeign }: { isScript: boolean; isForeign: boolean },
+): Habit['what'] | undefined {
   if (template.test(word) && !word.includes('{{.')) return 'a placeholder';
   if (isScript) return undefined;
   if (word.startsWith('~/') || (word === '~' && !isForeign)) return 'a variable';
 
   // Amid spaces, quotes or brackets, the sign belongs to a script or a query.
-  const standsAlone = (pattern: RegExp) => pattern.test(word) && /^[\w./:@=,-]*$/.test(word.replaceAll(new RegExp(pattern, 'g'), ''));
+  const standsAlone = (pattern: RegExp) =>
+    pattern.test(word) && /^[\w./:@=,-]*$/.test(word.replaceAll(new RegExp(pattern, 'g'), ''));
   // A `$` in the middle of a word is likely part of a password.
   const isDoubtful = isForeign || word.includes('://') || /[A-Za-z\d]\$\w/.test(word);
   if (standsAlone(isDoubtful ? shellVariable : variable)) return 'a variable';
@@ -136,7 +145,8 @@ function unfilledIn(word: string, { isScript, isForeign }: { isScript: boolean; 
   return standsAlone(angles) || standsAlone(specifier) ? 'a placeholder' : undefined;
 }
 
-const lineOf = (words: readonly string[]): string => words.map(word => (operator.test(word) ? word : forShell(word))).join(' ');
+const lineOf = (words: readonly string[]): string =>
+  words.map(word => (operator.test(word) ? word : forShell(word))).join(' ');
 
 /** Quotes a word so that a shell still fills in its variables. */
 function forShell(word: string): string {

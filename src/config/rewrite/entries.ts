@@ -37,13 +37,15 @@ export function meantByItem(item: Plain, remarks: Remarks): Meant[] {
 function ofNamedItem(name: string, rest: Fields, remarks: Remarks): Meant {
   const fields = fromFields(rest, remarks);
   if (hasKind(fields)) return { name: asName(name) || undefined, fields };
-  return { fields: fromFields('type' in rest || 'kind' in rest ? { ...rest, name } : { unit: name, ...rest }, remarks) };
+  return {
+    fields: fromFields('type' in rest || 'kind' in rest ? { ...rest, name } : { unit: name, ...rest }, remarks),
+  };
 }
 
 export function meantByEntry(key: string, value: Plain, remarks: Remarks): Meant[] {
   if (key === 'services' && /corosync|pacemaker|pcsd/.test(JSON.stringify(value))) return [];
   if (headings.test(plainWord(key))) return underHeading(key, value, remarks);
-  if (fieldNames.includes(key)) return [];
+  if (fieldNames.includes(key) || /^(before|conflicts)$/i.test(key)) return [];
   if (isFields(value)) return ofMapping(key, value, remarks);
 
   const name = nameFrom(key);
@@ -54,14 +56,25 @@ export function meantByEntry(key: string, value: Plain, remarks: Remarks): Meant
     return subjects.map(subject => ({ fields: fromFields({ [kind]: subject }, remarks) }));
   }
 
-  const storage = fromStorage(key, wordOf(value), remarks);
-  if (storage) return [{ name, fields: storage }];
-  if (!Array.isArray(value) && severalIn(wordOf(value)).length === 1)
-    return [{ name, fields: ofText(wordOf(value), key, remarks) }];
+  return [{ name, fields: ofValue(key, value, remarks) }];
+}
+
+/** Returns what a text or a list under a name stands for. The name may say which kind is meant. */
+function ofValue(key: string, value: Plain, remarks: Remarks): Fields | undefined {
+  const text = wordOf(value);
+  const known = fromStorage(key, text, remarks) ?? byName(key, text);
+  if (known) return known;
+  if (!Array.isArray(value) && severalIn(text).length === 1) return ofText(text, key, remarks);
 
   const parts = meantByItem(value, remarks).map(({ fields }) => fields ?? null);
   const [only] = parts;
-  return [{ name, fields: parts.length === 1 && isFields(only) ? only : { all: parts } }];
+  return parts.length === 1 && isFields(only) ? only : { all: parts };
+}
+
+function byName(key: string, text: string): Fields | undefined {
+  if (/^(time|ntp|chrony)$/.test(key) && /^(true|yes|sync\w*)$/.test(text)) return { clock: 'synchronised' };
+  if (/^(host|server|gateway)$/.test(key) && /^[\w-]+$/.test(text)) return { ping: text };
+  return /^(running|started|active|enabled|true|yes)$/.test(text) ? { unit: key } : undefined;
 }
 
 function underHeading(key: string, value: Plain, remarks: Remarks): Meant[] {
@@ -80,15 +93,21 @@ function ofMapping(key: string, value: Fields, remarks: Remarks): Meant[] {
 
   // The key may be the kind or a module, as in `service: { name: iscsid }`.
   const whole = fromFields({ [key]: value }, remarks);
-  const isOwnName = kind === undefined || kind in value || Object.keys(value).some(each => isKind(each) && each !== 'path');
+  const isOwnName =
+    kind === undefined || kind in value || Object.keys(value).some(each => isKind(each) && each !== 'path');
   if (hasKind(fields) && isOwnName && !('name' in value)) return [{ name: nameFrom(key), fields }];
   if (hasKind(whole) && !Object.values(whole).some(isFields)) return [{ fields: whole }];
   if (hasKind(fields)) return [{ name: nameFrom(key), fields }];
 
-  // The key may be the subject, as in `iscsid: { condition: service_started }`.
+  return [ofSubject(key, value, remarks)];
+}
+
+/** The key may be the subject, as in `iscsid: { condition: service_started }`. */
+function ofSubject(key: string, value: Fields, remarks: Remarks): Meant {
   const isSubject = unitType(key) !== undefined || /[/:]/.test(key) || saysState(value);
   const subject = isSubject ? fromText(key, '', remarks) : undefined;
-  return [{ name: prerequisiteName.test(key) ? key : undefined, fields: subject && fromFields({ ...subject, ...value }, remarks) }];
+  const name = prerequisiteName.test(key) ? key : undefined;
+  return { name, fields: subject && fromFields({ ...subject, ...value }, remarks) };
 }
 
 const saysState = (fields: Fields): boolean =>

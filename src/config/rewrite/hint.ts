@@ -22,7 +22,11 @@ interface Rewritten {
   readonly remarks: Remarks;
 }
 
-function rewrite(node: Node, { isValid }: Surrounding, guess: (typed: Plain, remarks: Remarks) => Meant[]): Rewritten | undefined {
+function rewrite(
+  node: Node,
+  { isValid }: Surrounding,
+  guess: (typed: Plain, remarks: Remarks) => Meant[],
+): Rewritten | undefined {
   const typed = plainOf(node);
   // Any header may be a secret, so no hint repeats one.
   if (typed === undefined || /headers?":/i.test(JSON.stringify(typed))) return undefined;
@@ -40,7 +44,7 @@ export function rewriteEntry({ key, value }: Entry, item: Node | undefined, wher
   );
   if (!found || (onlyRenamesKeys(value, found) && (item !== undefined || found.meant[0]?.name === key.source)))
     return undefined;
-  return adviceFrom(`write this ${isSeq(where.section) ? 'item' : 'entry'} as`, found, where);
+  return adviceFrom(`write this ${isSeq(where.section) ? 'item' : 'entry'} as`, found, where, key);
 }
 
 /** "Did you mean" is the shorter hint for a key that is only misspelt. */
@@ -68,8 +72,8 @@ export function rewriteSection(section: Node, where: Surrounding): Advice | unde
   return { hint: withRemarks(list(items), found), outline: list(items.map(outlineOf)) };
 }
 
-function adviceFrom(lead: string, found: Rewritten, { section }: Surrounding): Advice {
-  const unique = uniqueNames(entriesOf(section).map(({ key }) => key.source));
+function adviceFrom(lead: string, found: Rewritten, { section }: Surrounding, replaced?: Node): Advice {
+  const unique = uniqueNames(entriesOf(section).flatMap(({ key }) => (key === replaced ? [] : key.source)));
   const asEntry = ({ name, fields }: Valid): Fields => ({ [name ?? unique(nameOfFields(fields))]: fields });
   const values = found.meant.map(isSeq(section) ? asItem : asEntry);
 

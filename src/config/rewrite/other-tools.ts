@@ -80,7 +80,7 @@ function withoutStates(fields: Fields, remarks: Remarks): Fields {
   const pairs = Object.entries(fields).flatMap(([key, value]): Pair[] => {
     const word = plainWord(key);
     if (counting.test(word)) remarks.add(`\`${key}\` is not needed, because muster checks until it is met`);
-    if (counting.test(word) || word === 'become') return [];
+    if (counting.test(word) || /^(become|register|changedwhen)$/.test(word)) return [];
     return Object.entries(requirementIn(word, value) ?? stateIn(word, value) ?? { [key]: value });
   });
   return Object.fromEntries(pairs);
@@ -172,7 +172,11 @@ export function fromStorage(key: string, text: string, remarks: Remarks): Fields
 }
 
 function asSubject(kind: KindKey, value: Plain, remarks: Remarks): Plain {
-  if (kind === 'tcp' && typeof value === 'string') return value.replace(/^tcp:\/\//, '');
+  if (kind === 'clock' && /^(true|yes|sync\w*)$/.test(wordOf(value))) return 'synchronised';
+  if (kind === 'tcp' && wordOf(value) !== '')
+    return wordOf(value)
+      .replace(/^tcp:\/\//, '')
+      .replace(/^(?=\d+$)/, '127.0.0.1:');
   if (kind === 'command' && Array.isArray(value)) return withoutComposeWord(value.map(wordOf));
   if (kind === 'command' && wordOf(value) !== '') return wordsOfLine(wordOf(value));
   if (!kinds[kind].parts) return value;
@@ -190,7 +194,7 @@ function asField(kind: KindKey, key: string, value: Plain, remarks: Remarks): Pa
   const own = allowedKeys(kinds[kind].schema).filter(each => each !== kind);
   const allowed = [...own, ...commonKeys, ...pollingKeys];
   const meant = allowed.includes(key) ? key : (meantBy(key, allowed) ?? key);
-  if (kind === 'mount' && key === 'src') return [];
+  if (['mount src', 'unit restart'].includes(`${kind} ${key}`)) return [];
   if (pollingKeys.includes(meant) && kinds[kind].polled === false) {
     remarks.add(`\`${key}\` is not needed, because the system reports every change`);
     return [];
@@ -198,6 +202,7 @@ function asField(kind: KindKey, key: string, value: Plain, remarks: Remarks): Pa
 
   const isSingle = Array.isArray(value) && value.length === 1;
   if (meant === 'contains' && isSingle) return [[meant, wordOf(value[0])]];
-  if (['after', 'options'].includes(meant) && /[ ,]/.test(wordOf(value))) return [[meant, wordOf(value).split(/[ ,]+/)]];
+  if (['after', 'options'].includes(meant) && /[ ,]/.test(wordOf(value)))
+    return [[meant, wordOf(value).split(/[ ,]+/)]];
   return [[meant, value]];
 }

@@ -57,6 +57,11 @@ services: [corosync, pacemaker, { unit: pcsd, ready: { unix: "/run/*.socket" } }
     ].map(fact => `not-a-pattern error: ${fact}`),
   },
   {
+    when: 'a required path has a variable and a timeout',
+    file: 'prerequisites: { a: { path: /srv/$NODE, timeout: 20s } }',
+    found: ['taken-literally warning: a has a variable in path', 'still-required note: a is required'],
+  },
+  {
     when: 'a * has a meaning',
     file: `prerequisites:
   a: { device: "/dev/mapper/mpath*", count: 2 }

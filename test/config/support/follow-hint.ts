@@ -1,5 +1,16 @@
 /** Edits a file as a person would who does exactly what a hint says, and knows nothing else. */
-import { isMap, isNode, isPair, isScalar, isSeq, parseDocument, visit, type Document, type Node, type Pair } from 'yaml';
+import {
+  isMap,
+  isNode,
+  isPair,
+  isScalar,
+  isSeq,
+  parseDocument,
+  visit,
+  type Document,
+  type Node,
+  type Pair,
+} from 'yaml';
 import type { Diagnostic } from '../../../src/config/diagnostic.ts';
 
 type Step = (file: Document, place: Place, snippets: readonly string[]) => void;
@@ -52,6 +63,7 @@ function followInLines(text: string, { line }: Diagnostic, advice: string, snipp
   const [, indent = '', content = ''] = /^( *)(.*)/.exec(lines[line - 1] ?? '') ?? [];
   const withLine = (changed: string) => lines.with(line - 1, indent + changed).join('\n');
   if (advice === 'put `- ` before it') return withLine(`- ${content}`);
+  if (advice === 'indent it by two more spaces') return withLine(`  ${content}`);
   if (advice.startsWith('write this line as')) return withLine(snippets.join(''));
   if (advice.startsWith('remove the brackets')) return withLine(snippets.join('\n  '));
   if (advice.startsWith("in place of systemd's lines")) return snippets.join('\n');

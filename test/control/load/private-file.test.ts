@@ -115,7 +115,7 @@ describe('an invalid file that others cannot read', () => {
     put(fileWith('a: { command: "mytool ZQXzqx" }'));
     const problem = `${configFile}:4:17: bad-value: a value is not allowed here`;
     expect((await run('up', 'boot')).err).toContain(
-      `<3>${problem}\n<3>other users cannot read ${configFile}, so no text is quoted; to see it, run on a terminal: muster check\n`,
+      `<3>${problem}\n<3>   = write this entry as \`NAME: { command: […, …] }\`\n<3>other users cannot read ${configFile}, so no text is quoted; to see it, run on a terminal: muster check\n`,
     );
     expect(everything()).toContain(`STATUS=file-invalid: the file has 1 problem: ${problem}; to do: muster check`);
   });

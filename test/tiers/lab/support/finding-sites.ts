@@ -176,7 +176,11 @@ prerequisites:
   spool:   { path: /srv/spool, required: false, timeout: 1min }
   scratch: { path: /srv/%H, timeout: 1min }
 `,
-    found: ['taken-literally warning: scratch', 'no-timeout note: archive … after 4min', 'still-required note: scratch'],
+    found: [
+      'taken-literally warning: scratch',
+      'no-timeout note: archive … after 4min',
+      'still-required note: scratch',
+    ],
   },
   {
     when: 'drop-ins with sleeps were left behind',
