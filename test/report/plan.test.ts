@@ -83,8 +83,8 @@ prerequisites:
     "Wait for all of these, at most 10min together
       └─ data    mount /srv/data                                       at most 10min
          └─ aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa
-            │    command /usr/bin/check word word word word word word  at most 10min
-            │    word word word word word word word…
+            │    command /usr/bin/check 'word word word word word      at most 10min
+            │    word word word word word word word wor…
             │    (optional)
             └─ bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb
                  tcp nas.example.com:2049 (also after data)            at most 10min"
