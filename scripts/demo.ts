@@ -1,39 +1,46 @@
-/** Installs muster on a real node, reboots it, and shows the start and the report. */
+/** Installs muster on a real node, reboots it, and shows how it waits for a late SAN. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { buildDebianTree, defaultSuite } from '../test/harnesses/lab/debian-tree.ts';
 import { Lab } from '../test/harnesses/lab/lab.ts';
 import type { LabNode } from '../test/harnesses/lab/lab-node.ts';
-import { addLateMount, addLatePort, addSlowOneshot, awaitBootRun } from '../test/tiers/lab/support/site.ts';
+import { addLatePort, awaitBootRun, killPcsdSoon } from '../test/tiers/lab/support/site.ts';
 
 const config = `version: 1
 prerequisites:
-  storage: { unit: storage.service }        # takes 4 s
-  data:    { mount: /srv/data }             # mounted after 3 s, by a script
-  clock:   { unit: chrony.service }         # active at once
-  san:     { tcp: "127.0.0.1:3260" }        # opens after 5 s
+  san:  { tcp: "127.0.0.1:3260" }
+  data: { mount: /srv/data }
 `;
-const daemons = [
-  'storage.service',
-  'srv-data.mount',
-  'chrony.service',
-  'corosync.service',
-  'pacemaker.service',
-  'pcsd.service',
-];
+/** The SAN answers this many seconds after each boot. */
+const sanDelay = 8;
+
+const files: Readonly<Record<string, string>> = {
+  '/etc/muster/muster.yaml': config,
+  '/etc/fstab': 'tmpfs /srv/data tmpfs nofail,x-systemd.requires=san-login.service 0 0\n',
+  '/etc/systemd/network/10-ring.network':
+    '[Match]\nName=host0\n[Network]\nAddress=10.77.0.11/24\nLinkLocalAddressing=no\n',
+  '/etc/systemd/system/san-login.service': `[Unit]
+DefaultDependencies=no
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=/bin/sh -c 'until nc -z 127.0.0.1 3260; do sleep 0.5; done'
+`,
+};
+const units = ['srv-data.mount', 'corosync.service', 'pacemaker.service', 'pcsd.service'];
 
 buildDebianTree(defaultSuite);
 const began = performance.now();
-await using lab = await Lab.create({ suite: defaultSuite, quick: false });
+await using lab = await Lab.create({ suite: defaultSuite });
 const node = lab.node('n1');
 
-title(`A node with ${await systemOf(node)}, corosync, pacemaker and pcsd: muster install`);
-await prepare(node);
-await node.boot();
-await node.waitForBoot();
-await node.systemctl('enable', '--quiet', 'chrony.service');
+title(`A node with ${await systemOf(node)}, corosync, pacemaker and pcsd: /etc/muster/muster.yaml`);
+console.log(config.trimEnd());
+await setUpCluster(node);
+
+title('muster install');
 await show(node, ['/opt/muster-src/bin/node', '/opt/muster-src/dist/muster.mjs', 'install']);
 
-title('The node reboots: journalctl -u muster');
+title(`The node reboots, and its SAN is ${sanDelay} s late: journalctl -u muster`);
 await node.poweroff();
 await node.boot();
 const state = await followBootRun(node);
@@ -49,14 +56,15 @@ title(
 );
 process.exitCode = state === 'active' ? 0 : 1;
 
-async function prepare(target: LabNode): Promise<void> {
-  await target.write('/etc/muster/muster.yaml', config);
-  await addSlowOneshot(target, 'storage.service', 4);
-  await addLateMount(target, '/srv/data', 3);
-  await addLatePort(target, 3260, 5);
-  // The node shares the clock of this machine, so chronyd must not change it (-x).
-  await target.write('/etc/default/chrony', 'DAEMON_OPTS="-x -F 0"\n');
-  await target.write('/etc/systemd/system/chrony.service.d/demo.conf', '[Unit]\nConditionCapability=\n');
+/** Leaves a running cluster, as an administrator has it before muster. */
+async function setUpCluster(target: LabNode): Promise<void> {
+  for (const [path, text] of Object.entries(files)) await target.write(path, text);
+  await addLatePort(target, 3260, sanDelay);
+  await killPcsdSoon(target);
+  await target.boot();
+  await target.waitForBoot();
+  await target.systemctl('enable', '--quiet', '--now', 'systemd-networkd', 'corosync', 'pacemaker', 'pcsd');
+  await target.waitForUnit('srv-data.mount');
 }
 
 async function systemOf(target: LabNode): Promise<string> {
@@ -93,9 +101,9 @@ async function showNewJournal(target: LabNode): Promise<void> {
 }
 
 async function showOrder(target: LabNode): Promise<void> {
-  const units = (await target.units(...daemons)).filter(({ activeEnter }) => activeEnter > 0);
-  const first = Math.min(...units.map(({ inactiveExit }) => inactiveExit));
-  for (const { id, inactiveExit, activeEnter } of units.toSorted((a, b) => a.inactiveExit - b.inactiveExit)) {
+  const started = (await target.units(...units)).filter(({ activeEnter }) => activeEnter > 0);
+  const first = Math.min(...started.map(({ inactiveExit }) => inactiveExit));
+  for (const { id, inactiveExit, activeEnter } of started.toSorted((a, b) => a.inactiveExit - b.inactiveExit)) {
     const [from, to] = [inactiveExit, activeEnter].map(time =>
       Math.round(time - first)
         .toString()

@@ -1,5 +1,5 @@
 /**
- * The verbs and their options. The parser, `--help`, completion, the man page and docs/commands.md are made from this.
+ * The verbs and their options. The parser, `--help`, completion and the man page are made from this.
  */
 
 /** The fields that an argument and an option have in common. */

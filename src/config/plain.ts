@@ -53,7 +53,7 @@ export function oneLineOf(value: Plain): string {
 
   const isOtherType = /^(true|false|null|[-+]?(0[xo][\da-f]+|[\d.]+(e[-+]?\d+)?|\.inf|\.nan))$/i.test(value);
   const isAddress = /^\d+(\.\d+){3}$/.test(value);
-  const isBare = /^-{0,2}[\w/…][\w/.@=…-]*$/.test(value) && (isAddress || !isOtherType);
+  const isBare = /^-{0,2}[\w/\u2026][\w/.@=\u2026-]*$/.test(value) && (isAddress || !isOtherType);
   return isBare ? value : JSON.stringify(value);
 }
 

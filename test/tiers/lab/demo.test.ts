@@ -23,7 +23,10 @@ test('the demo builds the one tree that it boots and names, and its node becomes
   expect(trees).toHaveLength(1);
   const release = await readFile(join(cache, trees[0] ?? '', 'usr/lib/os-release'), 'utf8');
   expect(release).toContain(`PRETTY_NAME="${/^== A node with (.+?),/m.exec(stdout)?.[1] ?? ''}"`);
-  expect(section(stdout, 'The node reboots')).toMatch(/^ready after /m);
+  expect(section(stdout, 'muster install')).toMatch(/^After a reboot this node starts$/m);
+  expect(section(stdout, 'The node reboots')).toMatch(/^san: met after [^]*^ready after /m);
+  expect(stdout).not.toMatch(/cannot tell|to do:/);
+  expect(stdout.match(/see: muster status/g)).toHaveLength(1);
   expect(section(stdout, 'muster report')).toMatch(/^READY after /m);
   expect(section(stdout, 'pcs status')).toMatch(/Online: \[ n1 \]/);
 });
