@@ -3,6 +3,7 @@ import { Journal } from '../report/live/journal.ts';
 import { startLive } from '../report/live/live.ts';
 import { openScreen } from '../report/live/screen.ts';
 import { createProgressLines } from '../report/phrases/journal.ts';
+import { outcomeMeaning } from '../report/phrases/outcome.ts';
 import type { Report } from '../report/report.ts';
 import { fitted, type Call } from './context.ts';
 
@@ -18,6 +19,22 @@ export interface ProgressOutput {
  * file gets lines. `earlier` is the report of the attempt before, whose facts the journal has already.
  */
 export function startProgress(call: Call, earlier?: Report): ProgressOutput {
+  const progress = startDisplay(call, earlier);
+  const { errIsJournal } = call.console;
+  const { format, verbose } = call.options;
+  if (errIsJournal || verbose || format !== 'text') return progress;
+  return { ...progress, sink: withoutRepeatedHold(progress.sink) };
+}
+
+/** Leaves the reason and the advice for a held node to the report, which follows on the same screen. */
+function withoutRepeatedHold(sink: EventSink): EventSink {
+  return event => {
+    const isHold = event.type === 'run-held' || (event.type === 'run-ended' && event.outcome === 'held');
+    sink(isHold ? { ...event, reason: outcomeMeaning.held, advice: '' } : event);
+  };
+}
+
+function startDisplay(call: Call, earlier: Report | undefined): ProgressOutput {
   const { console, options } = call;
   const { err, errIsJournal, errIsTerminal } = console;
 

@@ -1,4 +1,4 @@
-/** `muster report`: shows the report of one run, lists all saved runs, or compares runs. */
+/** `muster report`: shows the report of a boot or of one run, lists all saved runs, or compares runs. */
 import { formatMoment } from '../lib/iso-time.ts';
 import { messageOf } from '../lib/text.ts';
 import { UserError, wordsOf, type Message } from '../messages/catalogue.ts';
@@ -7,6 +7,7 @@ import { renderHtml } from '../pictures/html.ts';
 import { renderSvg } from '../pictures/svg.ts';
 import {
   addIfNotKept,
+  asWhole,
   chooseBoot,
   chooseRun,
   comparisonOf,
@@ -23,6 +24,7 @@ import { renderJson, type Report } from '../report/report.ts';
 import { renderRuns, runsDocument } from '../report/runs.ts';
 import { renderText } from '../report/text/report.ts';
 import { foldLine } from '../report/text/steps.ts';
+import { wholeBoot } from '../report/whole-boot.ts';
 import { readLiveRun, type LiveRun } from '../status/live-run.ts';
 import { misplaced, wrongValue, type Call } from './context.ts';
 
@@ -61,7 +63,7 @@ function asksForPresent(call: ReportCall): boolean {
 }
 
 function showKept(call: ReportCall, boots: Boots): void {
-  const { boot: which, run, list, compare: against } = call.options;
+  const { boot: which, list, compare: against } = call.options;
   if (!boots[0]) throw new UserError('no-report', { folder: call.history.folder });
   const boot = which === undefined ? boots[0] : chooseBoot(boots, which);
 
@@ -71,8 +73,18 @@ function showKept(call: ReportCall, boots: Boots): void {
   } else if (against === undefined) {
     showRun(call, boot);
   } else {
-    call.print(comparisonOf(boots, boot, run, against), { text: renderComparison, json: comparisonDocument });
+    showComparison(call, boots, boot, against);
   }
+}
+
+/** People compare whole boots, unless they name a run. The JSON compares runs, and has the whole boots beside that. */
+function showComparison(call: ReportCall, boots: Boots, boot: KeptBoot, against: string | true): void {
+  const { run } = call.options;
+  const ofRuns = () => comparisonOf(boots, boot, run, against);
+  const whole = boots.map(asWhole);
+  const shown = run === undefined ? comparisonOf(whole, whole[boots.indexOf(boot)] ?? boot, run, against) : ofRuns();
+  const json = () => comparisonDocument(ofRuns(), run === undefined ? shown : undefined);
+  call.print(shown, { text: renderComparison, json });
 }
 
 function showRun(call: ReportCall, boot: KeptBoot): void {
@@ -104,12 +116,13 @@ function sayAbove(call: Call, ...message: Message): void {
   else if (!quiet) call.console.out(`${foldLine(`NOTE: ${wordsOf(...message)}`, call.style.columns).join('\n')}\n\n`);
 }
 
-function showReport(call: Call, report: Report, isOfThisBoot = true): void {
+function showReport(call: ReportCall, report: Report, isOfThisBoot = true): void {
   // The system clock may have been set since the run began, so the Prometheus metrics get a corrected start time. An
   // alert in docs/report.md compares that time with the kernel's boot time, which moves with the clock.
   const prometheus = () => renderPrometheus(isOfThisBoot ? startedByToday(report, call.host.clock) : report);
+  const shown = isForPeople(call) && call.options.run === undefined ? wholeBoot(report) : report;
   const pictures = { svg: renderSvg, html: renderHtml };
-  call.print(report, { text: renderText, json: renderJson, junit: renderJunit, prometheus, ...pictures });
+  call.print(shown, { text: renderText, json: renderJson, junit: renderJunit, prometheus, ...pictures });
 }
 
 /**

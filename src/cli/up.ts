@@ -7,7 +7,7 @@ import type { Config } from '../config/config.ts';
 import { noneKnown } from '../config/plan.ts';
 import { refuseWithAbandonedLockspace } from '../control/abandoned-lockspace.ts';
 import { alertConsole, keepRecords, leaveToAdministrator } from '../control/after-run.ts';
-import { attemptAfter, lastStopBy } from '../control/attempts.ts';
+import { attemptAfter, bootBefore, lastStopBy } from '../control/attempts.ts';
 import { announceRefusal, endIfDisabled, giveLastSign, signsOfLife } from '../control/boot-run.ts';
 import { FileFollower } from '../control/follow-file.ts';
 import { diskLimit, loadToRun, type FileToRun } from '../control/load.ts';
@@ -27,9 +27,11 @@ import { findings, findObstacles } from '../checks/run.ts';
 import { look } from '../checks/node-facts.ts';
 import { UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
+import { continuesBoot } from '../report/boot-so-far.ts';
 import { renderJson } from '../report/report.ts';
-import { renderText } from '../report/text/report.ts';
+import { renderText, type TextOptions } from '../report/text/report.ts';
 import { toReport } from '../report/to-report.ts';
+import { wholeBoot } from '../report/whole-boot.ts';
 import { readState } from '../status/live-run.ts';
 import { guardOf } from '../status/node-files.ts';
 import { Call, misplaced, withConsole } from './context.ts';
@@ -99,12 +101,14 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
   const { config } = file;
   using living = signsOfLife(given, ports);
 
-  const earlier = given.atBoot && !dryRun ? await readState(given, () => undefined) : undefined;
-  const attempt = attemptAfter(earlier, given);
-  const identity = { ...system.identity(), ...(attempt && { attempt }) };
+  const state = dryRun ? undefined : await readState(given, () => undefined);
+  const stateAtBoot = given.atBoot ? state : undefined;
+  const attempt = attemptAfter(stateAtBoot, given);
+  const earlier = await bootBefore(state, given, ports);
+  const identity = { ...system.identity(), ...(attempt && { attempt }), ...(earlier && { earlier }) };
   if (attempt) letBootEnd(ports);
 
-  const progress = startProgress(given, attempt && earlier?.report);
+  const progress = startProgress(given, attempt && state?.report);
   const call = new Call(withConsole(given, { err: progress.err }), options);
   const outputs = new RunOutputs(call, config, ports, progress);
   const follower = new FileFollower(call, file.sources);
@@ -116,7 +120,7 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
     examiner: { diagnose, findObstacles, ...(call.bus === 'system' && { findEvidence }) },
     identity,
     dryRun,
-    lastOwnStop: lastStopBy(earlier, call),
+    lastOwnStop: lastStopBy(stateAtBoot, call),
     guard: guardOf(call, config),
     sinks: [...outputs.sinks, holdHalfWay(call, config)].filter(sink => sink !== undefined),
     recover: options.recover === true,
@@ -168,7 +172,9 @@ async function concludeRun(call: UpCall, ports: Ports, { result, outputs, file, 
   }
 
   // Omit the text report if stderr goes to the journal, because the run has already logged the same facts line by line.
-  call.print(report, call.console.errIsJournal ? { json: renderJson } : { json: renderJson, text: renderText });
+  const shown = endsWell(result) && continuesBoot(report) ? wholeBoot(report) : report;
+  const text = (_: unknown, style: TextOptions) => renderText(shown, style);
+  call.print(report, call.console.errIsJournal ? { json: renderJson } : { json: renderJson, text });
 }
 
 /**

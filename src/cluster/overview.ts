@@ -31,6 +31,8 @@ export interface NodeOverview {
   readonly unmet: readonly string[];
   /** The time at which the node wrote the outcome of `muster up` to its node attributes, in ISO 8601. */
   readonly publishedAt: string | null;
+  /** The longest wait of a boot that took several runs, as in `2h 55min for san`, and what ended it. */
+  readonly waited: string | null;
 }
 
 export function overviewOf(view: CrmView): ClusterOverview {
@@ -66,6 +68,7 @@ function describeNode(node: CrmNode, view: CrmView): NodeOverview {
     degraded: degraded === null ? null : degraded === '1',
     unmet: (read(attributes.unmet) ?? '').split(',').filter(name => name !== ''),
     publishedAt: read(attributes.time),
+    waited: read(attributes.waited),
   };
 }
 
@@ -97,4 +100,6 @@ export const attributes = {
   outcome: 'muster-outcome',
   /** The time at which muster wrote these attributes, in ISO 8601. */
   time: 'muster-time',
+  /** The longest wait of the boot, in words. The attribute is absent if the first attempt started the cluster. */
+  waited: 'muster-waited',
 } as const;

@@ -42,7 +42,10 @@ export interface PlannedPrerequisite extends Omit<Prerequisite, 'spec' | 'pollin
   readonly latest: Milliseconds;
 }
 
-export interface PlannedService extends Pick<Service, 'unit' | 'attempts' | 'readyTimeout' | 'evenIfHeld'> {
+export interface PlannedService extends Pick<
+  Service,
+  'unit' | 'required' | 'attempts' | 'readyTimeout' | 'evenIfHeld'
+> {
   /** The prerequisites that muster waits for just before it starts this service. */
   readonly requires: readonly string[];
   /** The longest time that the service waits for its `requires`. */

@@ -1,12 +1,15 @@
 /**
- * When systemd restarts muster.service, reads from the previous run's state file how many attempts there were and when
- * corosync last stopped.
+ * Reads from the previous run's state file how many attempts there were, what the boot has waited for, and when corosync
+ * last stopped.
  */
-import { clusterDaemons } from '../cluster/units.ts';
+import { clusterDaemons, lastOfTheCluster } from '../cluster/units.ts';
 import { restartStatus } from '../engine/ending.ts';
-import type { Attempt } from '../engine/event.ts';
+import type { Attempt, BootSoFar } from '../engine/event.ts';
+import { timedOut } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { joinNames } from '../lib/text.ts';
+import type { Ports } from '../ports.ts';
+import { bootOf, startedWithoutMuster } from '../report/boot-so-far.ts';
 import type { StateDocument } from '../report/state-file.ts';
 import type { Operator } from './operator.ts';
 
@@ -25,6 +28,37 @@ export function attemptAfter(state: StateDocument | undefined, caller: Operator)
   const lost = prerequisites.filter(one => one.state === outcome && one.required).map(({ name }) => name);
   const last = (outcome ?? 'killed') + (lost.length > 0 ? `: ${joinNames(lost, 3)}` : '');
   return { number: (attempt?.number ?? 1) + 1, triedMs: Math.max(0, (attempt?.triedMs ?? 0) + sinceItBegan), last };
+}
+
+/** The question to systemd only improves the report, so it may delay the start by no more than this. */
+const askingLimit: Milliseconds = 1000;
+
+/** Returns what this boot has done before the run that begins now, or undefined if muster.service has not run in it. */
+export async function bootBefore(
+  state: StateDocument | undefined,
+  caller: Operator,
+  ports: Ports,
+): Promise<BootSoFar | undefined> {
+  if (state?.report.bootId !== caller.system.identity().bootId) return undefined;
+  const { report, writtenAtMs } = state;
+  const until = (at: Milliseconds) => bootOf(report, Math.max(0, at - writtenAtMs));
+  const boot = until(caller.host.clock.now());
+  if (!boot || boot.isOver || attemptAfter(state, caller)) return boot;
+
+  // The cluster may have run for weeks since a boot that failed, and a start after that is no part of the boot.
+  const unit = lastOfTheCluster(report.services.map(({ unit }) => unit));
+  const facts =
+    unit &&
+    (await caller.within(
+      askingLimit,
+      ports.systemd.unit(unit).catch(() => undefined),
+    ));
+  if (!facts || facts === timedOut) return boot;
+  if (facts.activeEnterAt > writtenAtMs)
+    return { ...(until(facts.activeEnterAt) ?? boot), isOver: true, endedBy: startedWithoutMuster };
+
+  const hasJoined = report.services.some(one => one.unit === unit && (one.state === 'ready' || one.state === 'active'));
+  return hasJoined ? { ...(until(writtenAtMs) ?? boot), isOver: true } : boot;
 }
 
 /**

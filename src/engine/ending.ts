@@ -90,8 +90,12 @@ export function exitCodeOf(outcome: Outcome, interruptedBy: string | undefined):
  * True if systemd will restart muster.service after this result. At boot it does so after a missed deadline, or if a
  * prerequisite failed before any start.
  */
-export function willRestart(context: RunContext, { outcome, retriesAtBoot = false }: Ending): boolean {
-  return isBoot(context) && (outcome === 'late' || retriesAtBoot);
+export function willRestart(context: RunContext, ending: Ending): boolean {
+  return isBoot(context) && isRetriedAtBoot(ending);
+}
+
+export function isRetriedAtBoot({ outcome, retriesAtBoot = false }: Ending): boolean {
+  return outcome === 'late' || retriesAtBoot;
 }
 
 export const endsWell = ({ outcome }: Ending): boolean => outcome === 'ready' || outcome === 'degraded';

@@ -46,6 +46,8 @@ export interface AnnouncedPrerequisite {
   readonly after: readonly string[];
   /** The services that wait for this prerequisite. If the list is empty, muster waits for it before corosync. */
   readonly requiredBy: readonly string[];
+  /** Set if all those services are optional. A boot then continues without them after the time limit. */
+  readonly isForOptional?: true;
 }
 
 /**
@@ -58,6 +60,27 @@ export interface Attempt {
   readonly triedMs: Milliseconds;
   /** The outcome of the previous run, such as `late: san`. */
   readonly last: string;
+}
+
+/** The sum of a boot's runs. Its times count from the boot's first attempt, on the monotonic clock. */
+export interface BootSoFar {
+  readonly tookMs: Milliseconds;
+  /** True if the cluster has started, so that later runs no longer belong to the boot. */
+  readonly isOver: boolean;
+  /** The periods in which something delayed the boot. They may overlap. */
+  readonly waits: readonly BootWait[];
+  /** What ended the wait, in words. */
+  readonly endedBy: string;
+}
+
+export interface BootWait {
+  /** `held` is the rejoin guard. After `failed` and `stopped`, nobody tried to start the cluster. */
+  readonly kind: 'prerequisite' | 'held' | 'failed' | 'stopped';
+  /** The prerequisite, or the unit that failed. */
+  readonly name: string;
+  readonly detail: string;
+  readonly fromMs: Milliseconds;
+  readonly toMs: Milliseconds;
 }
 
 /** The reason why muster did not ask systemd to start a service. */
@@ -78,6 +101,8 @@ export interface Identity {
   readonly version: string;
   /** Set if systemd has restarted muster.service in this boot. The first run has none. */
   readonly attempt?: Attempt;
+  /** What this boot had done before the run, if muster.service has run in it. */
+  readonly earlier?: BootSoFar;
 }
 
 export interface RunPlan {

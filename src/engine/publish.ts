@@ -8,6 +8,9 @@ import { scope, timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isoTime } from '../lib/iso-time.ts';
 import type { CommandResult, Ports } from '../ports.ts';
+import { bootOf } from '../report/boot-so-far.ts';
+import { longestWaitWords } from '../report/phrases/boot.ts';
+import { toReport } from '../report/to-report.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { warn, type RunContext } from './context.ts';
 import type { Outcome, RunEvent } from './event.ts';
@@ -84,6 +87,14 @@ export class Publisher {
     return reason === timedOut ? "pacemaker's attribute daemon did not accept them within 5s" : reason;
   }
 
+  /** The attribute leaves out the reason of the wait, which may quote a log. */
+  #waited(): Readonly<Record<string, string>> {
+    const report = toReport(this.#state);
+    const boot = report?.earlier ? bootOf(report) : undefined;
+    const longest = longestWaitWords(boot);
+    return boot?.endedBy && longest ? { [attributes.waited]: `${longest}, until ${boot.endedBy}` } : {};
+  }
+
   /** Writes the attributes, and resolves with the first command that failed. */
   async #write(outcome: Published, signal: AbortSignal): Promise<CommandResult | undefined> {
     const unmet = this.#state.prerequisites.rows().filter(({ status }) => status !== 'met');
@@ -97,6 +108,7 @@ export class Publisher {
       [attributes.unmet]: unmet.map(({ planned }) => planned.name).join(','),
       [attributes.outcome]: outcome,
       [attributes.time]: isoTime(this.#ports.clock.wallTime().getTime()),
+      ...(outcome !== 'starting' && this.#waited()),
     };
 
     for (const [name, value] of Object.entries(values)) {

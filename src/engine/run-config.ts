@@ -44,8 +44,10 @@ export function reload(context: RunContext, watchlist: Watchlist, config: Config
 
 export function describePlan(config: Config): RunPlan {
   const behind = behindTheGate(config);
+  const optional = config.services.filter(({ required }) => !required).map(({ unit }) => unit);
   const prerequisites = config.prerequisites.map(({ name, description, implicit, spec, required, timeout, after }) => {
     const requiredBy = behind.get(name) ?? [];
+    const isForOptional = requiredBy.length > 0 && requiredBy.every(unit => optional.includes(unit));
     return {
       name,
       kind: spec.kind,
@@ -54,6 +56,7 @@ export function describePlan(config: Config): RunPlan {
       timeout,
       after,
       requiredBy,
+      ...(isForOptional && { isForOptional }),
       ...(description && !implicit && { description }),
     };
   });

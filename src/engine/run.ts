@@ -20,6 +20,7 @@ import {
 import {
   endsWell,
   exitCodeOf,
+  isRetriedAtBoot,
   willRestart,
   restartStatus,
   Inquiry,
@@ -172,6 +173,8 @@ function wholeAdvice(context: RunContext, ending: Ending, findings: readonly Fin
       toSkip(blockers, findings),
       'muster.service keeps trying by itself until it works',
     );
+  if (context.identity.trigger === 'rehearsal' && isRetriedAtBoot(ending))
+    return clauses(clusterNote, advice, toSkip(blockers, findings), 'a boot keeps waiting, with no limit');
   return clauses(clusterNote, advice, rerunCommand === undefined || context.dryRun ? '' : `then: ${rerunCommand}`);
 }
 

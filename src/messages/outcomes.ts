@@ -43,7 +43,7 @@ export const outcomes = {
     cause:
       'A required prerequisite was not met within its `timeout` or within `deadline`, or systemd did not start the units in time. corosync and pacemaker were not started, unless only a later service needs it.',
     remedy:
-      '`muster report` shows what was missing. At boot muster.service tries again, and `muster skip NAME` ends the wait. By hand, use `muster up --without NAME`.',
+      '`muster report` shows what was missing. A boot keeps waiting with no limit, and `muster skip NAME` ends that wait. A run by hand ends here; use `muster up --without NAME`.',
   },
   interrupted: {
     exit: exitStatus.sigterm,
@@ -63,8 +63,8 @@ export const nodeStates = {
     remedy: '`muster report` shows what went wrong, and `muster plan` whether it would again.',
   },
   'no-run': {
-    cause: 'muster has not run in this boot.',
-    remedy: 'Start the cluster with `muster up`. `muster plan` says what starts it at boot.',
+    cause: 'muster has not run in this boot, as just after its installation. The cluster may well be running.',
+    remedy: 'If the cluster is down, start it with `muster up`. `muster plan` says what starts it at boot.',
   },
   'ended-without-a-report': {
     cause: 'A run was killed before it had an outcome.',

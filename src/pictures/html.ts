@@ -5,7 +5,7 @@ import { joinNames } from '../lib/text.ts';
 import type { Report } from '../report/report.ts';
 import { present, timeCell, type Tone } from '../report/text/layout.ts';
 import { isAdvice, severityTones } from '../report/phrases/outcome.ts';
-import { marksOf, stateWord } from '../report/phrases/phase.ts';
+import { checkWords, marksOf, stateWord } from '../report/phrases/phase.ts';
 import { factOf } from '../systemd/failures.ts';
 import { total } from './axis.ts';
 import { markup, nothing, type Markup } from './markup.ts';
@@ -33,7 +33,7 @@ export function renderHtml(report: Report): string {
 <dl class="head">${lines.map(([what, words]) => markup`<dt>${what}</dt><dd>${isAdvice(what) ? stepList(words) : words}</dd>`)}</dl></header>
 <main>
 ${chart(timeline)}${chainTable(timeline)}${findings(report)}${diagnosis(report)}${tables(report)}</main>
-<footer>muster ${report.version}, boot ${report.bootId}; <q>after</q> and <q>at</q> count from the beginning of the run, <q>waited</q> from the first check</footer>
+<footer>muster ${report.version}, boot ${report.bootId}; <q>after</q> and <q>at</q> count from the start time above, <q>waited</q> from the first check</footer>
 </body>
 </html>
 `);
@@ -66,7 +66,7 @@ function tableRow(texts: Markup, numbers: readonly (string | number | Markup)[],
 }
 
 /**
- * The table "What the run waited for" shows at most this many rows. A network link that flaps for hours would produce
+ * The table "What muster waited for" shows at most this many rows. A network link that flaps for hours would produce
  * more than anybody reads.
  */
 const mostSegments = 200;
@@ -82,9 +82,9 @@ function chainTable({ chain, axis }: Timeline): Markup {
 
   const more = chain.length > rows.length ? ` The last ${rows.length} of ${chain.length} parts.` : '';
   const content = markup`
-<p class="muted">The critical chain: at each moment, the one thing that the run waited for.${more}</p>
+<p class="muted">The critical chain: at each moment, the one thing that muster waited for.${more}</p>
 <table class="pair">${table([], ['At', 'For', 'Share'], 'What', [markup`\n`, ...rows])}</table>`;
-  return section('chain', 'What the run waited for', content);
+  return section('chain', 'What muster waited for', content);
 }
 
 function findings(report: Report): Markup {
@@ -124,7 +124,7 @@ function tables(report: Report): Markup {
     return tableRow(
       first,
       [one.waitedMs, one.metMs].map(timeCell),
-      present(one.description, one.text, one.detail).join(': '),
+      present(one.description, checkWords(one), one.detail).join(': '),
     );
   });
 
@@ -154,7 +154,7 @@ ${inlineSvg(timeline, 'beside')}${inlineSvg(timeline, 'above')}
 }
 
 function row({ name, note, tone, facts, log, critical }: Lane, index: number): Markup {
-  const all = present(...facts, critical.length > 0 && `the run waited ${formatDuration(total(critical))} for it`);
+  const all = present(...facts, critical.length > 0 && `muster waited ${formatDuration(total(critical))} for it`);
   return markup`<details><summary class="row"><span class="sign ${tone}" aria-hidden="true">${signs[tone]}</span><span><b>${name}</b> <small>${note}</small></span> <span class="short">${all.slice(0, 2).join('; ')}</span></summary>
 <div class="facts" id="row${index}">${all.map(fact => markup`<p>${fact}</p>`)}${quoted(log)}</div></details>\n`;
 }

@@ -280,7 +280,7 @@ function drawChainRow(plot: Plot): Markup {
     const title = `${phaseName(segment)}, ${formatDuration(lengthOf(segment))}: ${segment.words}`;
     return markup`<g><title>${title}</title>${parts}</g>`;
   });
-  return markup`<g>${drawName(plot, 'Critical chain', 'what the run waited for')}
+  return markup`<g>${drawName(plot, 'Critical chain', 'what muster waited for')}
 ${segments}${rect('critical', [plot.trackLeft, plot.right - plot.trackLeft], [top + 29, 3])}</g>\n`;
 }
 
@@ -309,7 +309,7 @@ function drawLegend(plot: Plot): Markup {
 
   for (const [look, words] of Object.entries(lookWords))
     if (bars.has(look)) put(words, () => rect(look, [x, 20], look === 'held' ? [y + 4, 4] : [y, 12]));
-  if (plot.chain.length > 0) put('the run waited for this', () => rect('critical', [x, 20], [y + 4, 3]));
+  if (plot.chain.length > 0) put('muster waited for this', () => rect('critical', [x, 20], [y + 4, 3]));
   for (const look of ['ready', 'failed'] as const)
     if (marks.has(look)) put(look, () => drawMark({ look, words: '' }, x + 10, y + 6));
   if (plot.axis.breaks.length > 0)

@@ -12,6 +12,7 @@ import { present, timed, type Tone } from '../report/text/layout.ts';
 import { describeCluster, endedWell, headingOf, stopMeaning, toneOf, type Heading } from '../report/phrases/outcome.ts';
 import {
   attemptWords,
+  checkWords,
   described,
   isForCorosync,
   marksOf,
@@ -23,6 +24,7 @@ import {
   toneOfPrerequisite,
   type Phase,
 } from '../report/phrases/phase.ts';
+import type { ShownReport } from '../report/whole-boot.ts';
 import { axisOf, total, type Axis } from './axis.ts';
 
 export interface Timeline {
@@ -92,7 +94,7 @@ export interface Mark<Look = 'ready' | 'failed'> {
 /** The styles of bars with their meanings, in the order of the legend. Each has its own colour and pattern. */
 export const lookWords = {
   wait: phases.prerequisite,
-  late: 'late, broken or lost',
+  late: 'missing, broken or lost',
   stable: phases.stable,
   held: 'met, works',
   queued: phases.queued,
@@ -126,7 +128,7 @@ const mostLanes = 24;
  */
 const mostAlike = 3;
 
-export function timelineOf(report: Report): Timeline {
+export function timelineOf(report: ShownReport): Timeline {
   const spans = spansOf(report);
   const chain = criticalChain(report, spans);
   const until = Math.max(1, report.durationMs);
@@ -135,16 +137,19 @@ export function timelineOf(report: Report): Timeline {
   const lanes = [...prerequisites.lanes, ...services, ...cluster];
   const moments = [...momentsOf(report, spans)].sort((one, other) => one.at - other.at).slice(0, mostMoments);
 
-  const changes = [...lanes.flatMap(lane => lane.bars), ...chain].flatMap(({ from, to }) => [from, to]);
+  // A wait that went through several runs is drawn as one span, although the last run checked everything again.
+  const long = chain.filter(({ from }) => from < (report.lastRunMs ?? 0));
+  const ends = [...lanes.flatMap(lane => lane.bars), ...chain].flatMap(({ from, to }) => [from, to]);
+  const changes = ends.filter(at => !long.some(({ from, to }) => from < at && at < to));
   // The time axis compresses long waits, to make room for the start of the services. In a failed run it compresses only
   // waits before corosync's start. A later wait is what ended that run, so it stays to scale.
-  const gate = report.gateMs ?? 0;
+  const gate = report.gateMs ?? long.at(-1)?.to ?? 0;
   const starts = endedWell(report) ? report.services.flatMap(one => one.attempts.map(each => each.requestedMs)) : [];
   const shortening = { until: Math.max(gate, ...starts), waits: chain.filter(({ to }) => to <= gate) };
   const axis = axisOf(until, [...changes, ...moments.map(({ at }) => at)], shortening);
 
   // The heading of a failed run omits the longest wait, because the reader needs the cause of the failure instead.
-  const longest = toneOf(report.outcome) === 'bad' ? '' : longestWords(chain, until);
+  const longest = toneOf(report.outcome) === 'bad' || long.length > 0 ? '' : longestWords(chain, until);
   const heading = headingOf(report, { Longest: longest, Cluster: describeCluster(report.cluster) });
   return {
     axis,
@@ -164,7 +169,7 @@ function longestWords(chain: readonly ChainSegment[], until: Milliseconds): stri
   if (!first) return '';
   const share = Math.round((100 * first.took) / until);
   const part = share >= 99 ? 'nearly all' : `${share} %`;
-  return `${present(first.name, formatDuration(first.took), part).join(', ')} of the run: ${first.words}`;
+  return `${present(first.name, formatDuration(first.took), part).join(', ')} of the time: ${first.words}`;
 }
 
 function* momentsOf(report: Report, { events, end }: Spans): Iterable<Timeline['moments'][number]> {
@@ -185,7 +190,9 @@ function* momentsOf(report: Report, { events, end }: Spans): Iterable<Timeline['
   // If other systemd jobs made the run miss its deadline, no event of a late prerequisite gives the time. The chart
   // then marks the deadline at the end of the run.
   const deadline = report.outcome === 'late' && late.length === 0 ? end : late.find(one => one.limit === 'deadline');
-  if (deadline) yield { at: deadline.at, look: 'limit', words: `deadline ${formatDuration(report.deadlineMs)}` };
+  const isWaitingOn = report.trigger !== 'manual' && report.outcome === 'late';
+  if (deadline && !isWaitingOn && !report.attempt)
+    yield { at: deadline.at, look: 'limit', words: `deadline ${formatDuration(report.deadlineMs)}` };
 }
 
 /** Returns the rows of the prerequisites in the order in which they were met. Unmet ones come last. */
@@ -197,17 +204,18 @@ function prerequisiteLanes(report: Report, spans: Spans, chain: readonly ChainSe
   const sorted = prerequisites.toSorted((one, other) => rank(one) - rank(other) || settledAt(one) - settledAt(other));
 
   return sorted.map(row => {
-    const { name, text, detail, hint, requiredBy, timeoutMs, watchedMs, state } = row;
+    const { name, detail, hint, requiredBy, timeoutMs, watchedMs, state } = row;
     const own = byName.get(name) ?? [];
     const met = gapsAfter(own, ({ end }) => end === 'done', isForCorosync(row) ? waitedUntil : durationMs);
     const held = met.map((gap): Bar => ({ ...gap, look: 'held', words: `met for ${formatDuration(lengthOf(gap))}` }));
-    const times = [(watchedMs ?? 0) >= 100 && timed('first checked after ', watchedMs), timed('timeout ', timeoutMs)];
+    const limit = row.required && report.trigger !== 'manual' ? '' : timed('timeout ', timeoutMs);
+    const times = [(watchedMs ?? 0) >= 100 && timed('first checked after ', watchedMs), limit];
     return {
       name,
       note: noteOf(row),
       tone: toneOfPrerequisite(row),
       facts: present(
-        described(row.description, text),
+        described(row.description, checkWords(row)),
         detail,
         state !== 'met' && hint,
         ...times,

@@ -3,12 +3,14 @@ import { isoTime, millisecondsOf } from '../lib/iso-time.ts';
 import { count, joinNames } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
+import { continuesBoot } from './boot-so-far.ts';
 import { compare, isLike, standsFor, type Comparison } from './compare.ts';
 import { mostRuns, type BootRecord } from './history.ts';
 import { describeBoot, findBoots, readBootName, runsOf, type KeptBoot, type KeptRun } from './kept-runs.ts';
 import { startedSomething } from './key-times.ts';
 import { describeTrigger, endedWell } from './phrases/outcome.ts';
 import type { Report } from './report.ts';
+import { wholeBoot } from './whole-boot.ts';
 
 /** The boots of this node whose runs muster has stored, the newest first. */
 export type Boots = readonly KeptBoot[];
@@ -18,7 +20,7 @@ export type Boots = readonly KeptBoot[];
  * Returns the boot's latest run (`last`) instead if that start failed, or if the latest run shows a new problem.
  */
 export function realStart(boot: KeptBoot, last: KeptRun): KeptRun {
-  const isIdle = ({ report }: KeptRun) => endedWell(report) && !startedSomething(report);
+  const isIdle = ({ report }: KeptRun) => endedWell(report) && !startedSomething(report) && !continuesBoot(report);
   const start = runsOf(boot).findLast(run => !isIdle(run));
   if (!start || !endedWell(start.report)) return last;
 
@@ -84,6 +86,12 @@ export function addIfNotKept(records: readonly BootRecord[], report: Report): re
   const { bootId } = report;
   const longer: BootRecord = { schema: 'muster.boot/1', bootId, runs: [...(record?.runs ?? []), report] };
   return [longer, ...records.filter(one => one !== record)];
+}
+
+/** Makes the runs of a boot count from its first attempt. A run by hand that continued the boot counts as part of it. */
+export function asWhole(boot: KeptBoot): KeptBoot {
+  const runs = boot.runs.map((run): Report => (continuesBoot(run) ? { ...wholeBoot(run), trigger: 'boot' } : run));
+  return { ...boot, runs };
 }
 
 /**

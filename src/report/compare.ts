@@ -7,6 +7,7 @@ import { between, readyAfter, startedSomething } from './key-times.ts';
 import { isUsual, quartilesOf, type Quartiles } from './quartiles.ts';
 import type { Report, ReportedPrerequisite, ReportedService } from './report.ts';
 import { present } from './text/layout.ts';
+import type { ShownReport } from './whole-boot.ts';
 
 export interface Comparison {
   readonly run: KeptRun;
@@ -95,7 +96,7 @@ export function compare(
 export function standsFor(boot: KeptBoot, trigger: Trigger): KeptRun {
   const runs = runsOf(boot).toReversed();
   const isAlike = ({ report }: KeptRun) => report.trigger === trigger;
-  const found = runs.find(run => isAlike(run) && startedSomething(run.report)) ?? runs.find(isAlike) ?? runs[0];
+  const found = runs.find(run => isAlike(run) && isStart(run.report)) ?? runs.find(isAlike) ?? runs[0];
   if (!found) throw new Error('a boot without a run');
   return found;
 }
@@ -105,7 +106,12 @@ export function standsFor(boot: KeptBoot, trigger: Trigger): KeptRun {
  * or neither must have started a service.
  */
 export function isLike(one: KeptRun, other: KeptRun): boolean {
-  return one.report.trigger === other.report.trigger && startedSomething(one.report) === startedSomething(other.report);
+  return one.report.trigger === other.report.trigger && isStart(one.report) === isStart(other.report);
+}
+
+/** A whole boot counts as a start even if somebody else has started its services. */
+function isStart(report: ShownReport): boolean {
+  return startedSomething(report) || report.lastRunMs !== undefined;
 }
 
 /**

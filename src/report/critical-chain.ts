@@ -2,8 +2,11 @@
  * Finds the critical chain of a run, which is the sequence of waits that explains its duration. For each moment, the
  * chain names the one prerequisite, service or other cause that delayed the run.
  */
+import type { BootWait } from '../engine/event.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { Report } from './report.ts';
+import { prefixed } from './text/layout.ts';
+import type { ShownReport } from './whole-boot.ts';
+import { causesOf } from './phrases/boot.ts';
 import { hasFailed, spansOf, spanWords, type Span, type Spans } from './spans.ts';
 import type { Moment, RecordedEvent, RecordedPrerequisite } from './recorded-events.ts';
 import { isForCorosync, queueWords, phases, type Phase } from './phrases/phase.ts';
@@ -31,12 +34,36 @@ export function lengthOf({ from, to }: Stretch): Milliseconds {
 /**
  * Returns what delayed the run at each moment, as segments in order of time. They cover the whole run without a gap.
  */
-export function criticalChain(report: Report, spans = spansOf(report)): ChainSegment[] {
+export function criticalChain(report: ShownReport, spans = spansOf(report)): ChainSegment[] {
   const isGatePassed = spans.events.some(({ type }) => type === 'gate-passed');
   const walk: Walk = { ...spans, isGatePassed, segments: [], cursor: spans.end };
   let next: Span | undefined;
   while (walk.cursor.index > begin.index) next = stepBack(walk, next);
-  return walk.segments.reverse();
+  return withEarlierRuns(walk.segments.reverse(), report);
+}
+
+/** Replaces the beginning of the chain by the waits that began in earlier runs of the boot, each as one segment. */
+function withEarlierRuns(chain: ChainSegment[], { boot, lastRunMs }: ShownReport): ChainSegment[] {
+  if (!boot || lastRunMs === undefined) return chain;
+  const segments: ChainSegment[] = [];
+  const fillUpTo = (to: Milliseconds): void => {
+    const from = segments.at(-1)?.to ?? 0;
+    if (to > from) segments.push({ from, to, kind: 'earlier', name: '', words: phases.earlier, failed: false });
+  };
+
+  for (const wait of causesOf(boot.waits.filter(({ fromMs }) => fromMs < lastRunMs))) {
+    fillUpTo(wait.fromMs);
+    segments.push(segmentOf(wait));
+  }
+  fillUpTo(lastRunMs);
+  const cut = segments.at(-1)?.to ?? 0;
+  return [...segments, ...chain.flatMap(one => (one.to > cut ? { ...one, from: Math.max(cut, one.from) } : []))];
+}
+
+function segmentOf({ kind, name, detail, fromMs: from, toMs: to }: BootWait): ChainSegment {
+  if (kind === 'prerequisite') return { from, to, kind, name, words: detail || phases.prerequisite, failed: false };
+  const phase = kind === 'held' ? 'held' : 'down';
+  return { from, to, kind: phase, name, words: phases[phase] + prefixed(': ', detail), failed: kind === 'failed' };
 }
 
 /**

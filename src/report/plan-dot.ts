@@ -1,10 +1,9 @@
 /** Prints `muster plan --format dot`: a Graphviz graph of what `muster up` would wait for and start. */
 import type { Plan, PlannedPrerequisite } from '../config/plan.ts';
-import { formatDuration } from '../lib/duration.ts';
 import { count } from '../lib/text.ts';
 import type { Finding } from '../messages/findings.ts';
-import { flagsOf, startPhrases, textOf } from './plan.ts';
-import { present, safeLine, timed } from './text/layout.ts';
+import { byHand, flagsOf, limitOf, longestWords, startPhrases, textOf } from './plan.ts';
+import { present, safeLine } from './text/layout.ts';
 import { wrapWhole } from './text/wrap.ts';
 import { bySeverity } from './phrases/outcome.ts';
 import { isForCorosync } from './phrases/phase.ts';
@@ -17,7 +16,9 @@ export function planDot({ prerequisites, services, deadline, longest }: Plan, fi
   const prerequisite = (name: string) => quoted(`prerequisite ${name}`);
   const service = (unit: string) => quoted(`service ${unit}`);
   const node = (one: PlannedPrerequisite) => {
-    const text = label(one.name, textOf(one), ...present(flagsOf(one).join(', ')), timed('at most ', one.latest));
+    const isNeeded = isForCorosync(one) || services.some(each => each.required && one.requiredBy.includes(each.unit));
+    const limit = limitOf({ ...one, required: one.required && isNeeded }, deadline);
+    const text = label(one.name, textOf(one), ...present(flagsOf(one, deadline).join(', ')), limit);
     return `${prerequisite(one.name)} [label=${text}${one.required ? '' : ', style=dashed'}];`;
   };
 
@@ -29,10 +30,10 @@ export function planDot({ prerequisites, services, deadline, longest }: Plan, fi
 
   const lines = [
     'rankdir=LR;',
-    `label=${label(`Longest attempt: ${formatDuration(longest.prerequisites + longest.services)}`, found)};`,
+    `label=${label(`By hand, ${longestWords(longest)}`, found)};`,
     'fontname="sans-serif"; node [shape=box, fontname="sans-serif"]; edge [fontname="sans-serif"];',
     'subgraph cluster_prerequisites {',
-    `  label=${label('Wait for all of these', `at most ${formatDuration(deadline)} together`)}; style=rounded;`,
+    `  label=${label('Wait for all of these', byHand(deadline))}; style=rounded;`,
     ...atTheGate.map(one => `  ${node(one)}`),
     '}',
     'gate [shape=diamond, label="all are met together"];',

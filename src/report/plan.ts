@@ -1,13 +1,13 @@
 /** Prints the result of `muster plan` as text or as JSON. */
 import type { Plan, PlannedPrerequisite, PlannedService } from '../config/plan.ts';
-import { formatDuration } from '../lib/duration.ts';
+import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { NextBoot } from '../outlook/next-boot.ts';
 import { clean, Page, prefixed, present, type Style } from './text/layout.ts';
 import { addNextBoot } from './text/next-boot.ts';
 import { addFindings } from './text/report.ts';
 import { cut, padEnd, widthOf, wrap, wrapWhole } from './text/wrap.ts';
-import { described, inBrackets, isForCorosync } from './phrases/phase.ts';
+import { checkWords, described, inBrackets, isForCorosync, noLimit } from './phrases/phase.ts';
 
 /**
  * Returns the output of `muster plan` as text. `nextBoot` predicts whether the node starts after a reboot. The caller
@@ -19,8 +19,8 @@ export function renderPlan(plan: Plan, findings: readonly Finding[], style: Styl
 
   const { pause, deadline, prerequisites, stopAfterPacemaker } = plan;
   if (pause > 0) page.section('Pause', ` until ${formatDuration(pause)} after the boot, only after a crash or fencing`);
-  page.section('Wait', ` for all of these, at most ${formatDuration(deadline)} together`);
-  if (prerequisites.some(isForCorosync)) addTable(page, treeOf(prerequisites.filter(isForCorosync), style));
+  page.section('Wait', ` for all of these; ${byHand(deadline)}`);
+  if (prerequisites.some(isForCorosync)) addTable(page, treeOf(prerequisites.filter(isForCorosync), deadline, style));
   else page.add('  nothing');
 
   addServices(page, plan);
@@ -33,6 +33,10 @@ export function renderPlan(plan: Plan, findings: readonly Finding[], style: Styl
   addFindings(page, findings);
   if (findings.length === 0) page.add('', nextBoot?.reasons.length ? 'No other findings' : 'No findings');
   return String(page);
+}
+
+export function byHand(deadline: Milliseconds): string {
+  return `a run by hand gives up after ${formatDuration(deadline)}`;
 }
 
 function addServices(page: Page, plan: Plan): void {
@@ -61,33 +65,32 @@ export function startPhrases({
  * Returns the `waits for …` text of a service that has its own prerequisites. Those that corosync also needs appear by
  * name only, because the plan's table of prerequisites already describes them.
  */
-function requiredText({ requires, longestRequired }: PlannedService, { prerequisites }: Plan): string {
+function requiredText(service: PlannedService, { prerequisites }: Plan): string {
+  const { requires, longestRequired } = service;
   if (requires.length === 0) return '';
   const required = prerequisites.filter(({ name }) => requires.includes(name));
   const described = required.map(one => {
     const after = prefixed('after ', one.after.join(', '));
-    return one.name + inBrackets(present(!isForCorosync(one) && one.text, !one.required && 'optional', after));
+    return one.name + inBrackets(present(!isForCorosync(one) && checkWords(one), !one.required && 'optional', after));
   });
-  return `waits for ${described.join(' and ')}, at most ${formatDuration(longestRequired)}; then `;
+  const isEndless = service.required && required.some(one => one.required);
+  return `waits for ${described.join(' and ')}, ${isEndless ? noLimit : `at most ${formatDuration(longestRequired)}`}; then `;
+}
+
+export function longestWords({ total }: Plan['longest']): string {
+  return `muster up ends within ${formatDuration(total)}, even if every step is slow`;
 }
 
 function addLongest(page: Page, { longest, criticalPath, ...plan }: Plan): void {
-  const { prerequisites, services, queued, again } = longest;
-  const stack = again === 0 ? '' : `; up to ${formatDuration(again)} more to stop the cluster and start it again`;
-  const text =
-    `${formatDuration(prerequisites + services)}: ${formatDuration(prerequisites)} for the prerequisites, ` +
-    `${formatDuration(services)} to start and verify; ` +
-    `up to ${formatDuration(queued)} more if other jobs of systemd delay the services${stack}. ` +
-    'At boot, muster then tries again while a required prerequisite is unmet';
   page.section();
-  page.say('Longest attempt  ', text, 'Longest attempt');
+  page.say('By hand        ', longestWords(longest), 'By hand');
 
   // The line "Critical path" names the slowest chain of prerequisites that wait for each other through `after`. It is
   // printed only if their timeouts end that chain before the run's deadline does.
   const last = plan.prerequisites.find(({ name }) => name === criticalPath.at(-1));
   if (!last || last.latest >= plan.deadline || criticalPath.length < 2) return;
 
-  const title = 'Critical path    ';
+  const title = 'Critical path  ';
   const fits = criticalPath.every(name => title.length + widthOf(name) + 2 <= page.style.columns);
   if (!fits) page.add(page.paint('Critical path', 'bold'));
   page.say(fits ? title : '  ', criticalPath.join(' > '), 'Critical path');
@@ -109,7 +112,7 @@ const deepestIndent = 17;
  * Arranges the prerequisites as a tree by their `after` lists. One that comes after several others stands below the one
  * that can take longest, and names the rest.
  */
-function treeOf(prerequisites: readonly PlannedPrerequisite[], style: Style): Row[] {
+function treeOf(prerequisites: readonly PlannedPrerequisite[], deadline: Milliseconds, style: Style): Row[] {
   const [fork, corner, trunk] = style.utf8 ? ['├─ ', '└─ ', '│  '] : ['|- ', '`- ', '|  '];
   const latest = new Map(prerequisites.map(one => [one.name, one.latest]));
   const latestFirst = (one: string, other: string) => (latest.get(other) ?? 0) - (latest.get(one) ?? 0);
@@ -125,36 +128,39 @@ function treeOf(prerequisites: readonly PlannedPrerequisite[], style: Style): Ro
     const { one, parent, indent, isFlat, isLast } = next;
     const deeper = indent + (isLast ? '   ' : trunk);
     const others = one.after.filter(name => isFlat || name !== parent).join(', ');
-    const flags = inBrackets(present(...flagsOf(one), prefixed(isFlat ? 'after ' : 'also after ', others))).trimStart();
+    const flags = inBrackets(
+      present(...flagsOf(one, deadline), prefixed(isFlat ? 'after ' : 'also after ', others)),
+    ).trimStart();
     const label = clean(indent + (isLast ? corner : fork) + one.name, style);
     rows.push({
       label,
       under: deeper + (below.has(one.name) ? trunk : ''),
       text: textOf(one),
       flags,
-      limit: limitOf(one),
+      limit: limitOf(one, deadline),
     });
     stack.push(...(indent.length < deepestIndent ? childrenOf(one.name, deeper) : childrenOf(one.name, indent, true)));
   }
   return rows;
 }
 
-export function textOf({ implicit, description, text }: PlannedPrerequisite): string {
-  return implicit ? text : described(description, text);
+export function textOf(one: PlannedPrerequisite): string {
+  return one.implicit ? checkWords(one) : described(one.description, checkWords(one));
 }
 
-/**
- * Formats the time limit of a prerequisite for `muster plan`, as in `at most 2min`. If it may first wait for others,
- * the form is `2min, by 5min at the latest`, counted from the run's start.
- */
-function limitOf({ timeout, latest }: PlannedPrerequisite): string {
-  const by = formatDuration(latest);
-  if (timeout === undefined || timeout >= latest) return `at most ${by}`;
-  return `${formatDuration(timeout)}, by ${by} at the latest`;
+/** Says how long a boot waits for a prerequisite. Only an optional one has a limit, which is a figure of the file. */
+export function limitOf({ required, timeout = Infinity }: PlannedPrerequisite, deadline: Milliseconds): string {
+  return required ? noLimit : `at most ${formatDuration(Math.min(timeout, deadline))}`;
 }
 
-export function flagsOf({ required, implicit, stable }: PlannedPrerequisite): string[] {
-  return present(!required && 'optional', implicit && 'implicit', stable > 0 && `stable for ${formatDuration(stable)}`);
+export function flagsOf(one: PlannedPrerequisite, deadline: Milliseconds): string[] {
+  const { required, implicit, stable, timeout = Infinity } = one;
+  return present(
+    !required && 'optional',
+    implicit && 'added by muster',
+    stable > 0 && `stable for ${formatDuration(stable)}`,
+    required && !implicit && timeout < deadline && `by hand at most ${formatDuration(timeout)}`,
+  );
 }
 
 const widestLabel = 32;

@@ -5,6 +5,7 @@
  */
 import type { Milliseconds } from '../lib/duration.ts';
 import { millisecondsOf } from '../lib/iso-time.ts';
+import { bootOf } from './boot-so-far.ts';
 import { between, gateWaitOf, readyAfter } from './key-times.ts';
 import type { Report } from './report.ts';
 import { prefixed, safeLine } from './text/layout.ts';
@@ -22,6 +23,8 @@ const helps = {
   run_required_seconds: 'From the start of the run until all required prerequisites held.',
   run_gate_seconds: 'From the start of the run until corosync might be started: all held or were given up.',
   run_ready_seconds: 'From the start of the run until the last service was proved to work.',
+  boot_duration_seconds:
+    'From the first attempt of this boot to the end of the run that started the cluster, or so far.',
   prerequisite_met: 'Whether the prerequisite was met when the run ended.',
   prerequisite_wait_seconds:
     'From the first look at the prerequisite until it was met for good, or until the run stopped waiting.',
@@ -65,6 +68,7 @@ function* samplesOf(report: Report): Iterable<Sample> {
   yield ['run_required_seconds', seconds(gateWaitOf(report)?.requiredAt ?? null)];
   yield ['run_gate_seconds', seconds(report.gateMs)];
   yield ['run_ready_seconds', seconds(readyAfter(report))];
+  yield ['boot_duration_seconds', seconds(bootOf(report)?.tookMs ?? null)];
 
   for (const one of report.prerequisites) {
     const labels = { name: one.name, kind: one.kind, required: String(one.required) };

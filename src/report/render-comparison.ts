@@ -7,12 +7,17 @@ import { reference } from './runs.ts';
 import { Page, timeCell, timed } from './text/layout.ts';
 import type { TextOptions } from './text/report.ts';
 import { cut, padEnd, widthOf } from './text/wrap.ts';
-import { describeStart, paintOutcome } from './phrases/outcome.ts';
+import type { ShownReport } from './whole-boot.ts';
+import { bootLines } from './phrases/boot.ts';
+import { describeStart, outcomeWords, paintOutcome } from './phrases/outcome.ts';
 
 /** Builds the JSON of a comparison. Keys may be added, but never renamed or removed. Times are milliseconds. */
-export function comparisonDocument({ run, against, leftOut, measures, differences, outcomes, outlier }: Comparison) {
+export function comparisonDocument(ofRuns: Comparison, ofBoots?: Comparison) {
+  return { schema: 'muster.comparison/1', ...keysOf(ofRuns), wholeBoots: ofBoots ? keysOf(ofBoots) : null };
+}
+
+function keysOf({ run, against, leftOut, measures, differences, outcomes, outlier }: Comparison) {
   return {
-    schema: 'muster.comparison/1',
     run: reference(run),
     against: against.map(reference),
     leftOut: leftOut.map(reference),
@@ -69,18 +74,24 @@ function addHead(page: Page, comparison: Comparison): void {
   if (leftOut.length > 0)
     page.say('           ', `not compared: ${count(leftOut.length, 'boot')} with another kind of run`);
   page.say('  ready:   ', readyWords(comparison));
+  const report: ShownReport = run.report;
+  const waited = report.boot && bootLines(report.boot).Waited;
+  if (waited) page.say('  waited:  ', waited);
   if (against.length > 1 && against.length < fewest)
     page.say('  note:    ', `fewer than ${fewest} boots, so the usual times are unknown`);
 }
 
 function describeRun({ boot, number, report }: KeptRun): string {
-  return `run ${number} of ${describeBoot(boot)} (${shortId(boot.bootId)}), ${describeStart(report)}`;
+  const run = 'lastRunMs' in report || (number === 1 && report.trigger === 'boot') ? '' : `run ${number} of `;
+  return `${run}${describeBoot(boot)} (${shortId(boot.bootId)}), ${describeStart(report)}`;
 }
 
 function againstWords({ against: [newest, ...older], outcomes }: Comparison): string {
   const oldest = older.at(-1);
-  if (!oldest) return `${describeRun(newest)}: ${newest.report.outcome ?? '-'}`;
-  const ended = Object.entries(outcomes).map(([outcome, times]) => `${times} ${outcome}`);
+  if (!oldest) return `${describeRun(newest)}: ${outcomeWords(newest.report)}`;
+  const ended = Object.entries(outcomes).map(
+    ([outcome, times]) => `${times} ${outcomeWords({ outcome, trigger: newest.report.trigger })}`,
+  );
   return `${older.length + 1} boots, ${oldest.boot.offset} to ${newest.boot.offset}: ${ended.join(', ')}`;
 }
 

@@ -121,6 +121,21 @@ const diagnosis = z.looseObject({
   outputs: z.array(z.looseObject({ command: text, exitCode: numberOrNull, problem: text, lines, cut: number })),
 });
 
+const bootSoFar = z.looseObject({
+  tookMs: number,
+  isOver: z.boolean(),
+  waits: z.array(
+    z.looseObject({
+      kind: z.enum(['prerequisite', 'held', 'failed', 'stopped']),
+      name: text,
+      detail: text,
+      fromMs: number,
+      toMs: number,
+    }),
+  ),
+  endedBy: text,
+});
+
 /** The schema of one event of the run. It checks only `at` and `type`, and keeps all other keys unchanged. */
 const event = z.custom<RunEvent>(value => eventHead.safeParse(value).success);
 const eventHead = z.looseObject({ at: number, type: text });
@@ -142,6 +157,8 @@ export const reportSchema = z.looseObject({
    * ended. It is null for the first run.
    */
   attempt: z._default(z.nullable(z.looseObject({ number, triedMs: number, last: text })), null),
+  /** What the boot had done before this run. It is null until muster.service has run once in the boot. */
+  earlier: z._default(z.nullable(bootSoFar), null),
   /** The time at which the run began, in ISO 8601. */
   startedAt: text,
   /** The duration of the run, or the time so far if it is in progress. */

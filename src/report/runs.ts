@@ -5,7 +5,7 @@ import { longestWait, queueWait, readyAfter } from './key-times.ts';
 import type { Report } from './report.ts';
 import { Page, prefixed, timeCell, timed, type Style } from './text/layout.ts';
 import { cut, padEnd, padStart, widthOf } from './text/wrap.ts';
-import { describeTrigger, paintOutcome } from './phrases/outcome.ts';
+import { describeTrigger, outcomeWords, paintOutcome } from './phrases/outcome.ts';
 
 /**
  * Builds the JSON of `muster report --list`. Keys may be added, but never renamed or removed. Times are milliseconds
@@ -26,7 +26,7 @@ export function runsDocument(kept: readonly KeptRun[]) {
  * The least width of the "Longest wait" column of `muster report --list`. With less room, the runs are not printed as a
  * table. A terminal of 80 columns always has enough.
  */
-const leastWait = 11;
+const leastWait = 10;
 /**
  * The indexes of the columns Boot, Run and Ready of `muster report --list`, which hold numbers and are aligned to the
  * right.
@@ -36,12 +36,12 @@ const numberColumns = [0, 2, 6];
 export function renderRuns(runs: readonly KeptRun[], style: Style): string {
   const page = new Page(style);
   const zone = commonZone(runs);
-  const head = ['Boot', 'Id', 'Run', zone ? `Started (${zone})` : 'Started', 'How', 'Outcome', 'Ready'];
+  const head = ['Boot', 'Id', 'Run', zone ? `Started (${zone})` : 'Started', 'By', 'Outcome', 'Ready'];
   const rows = runs.map(({ boot, number, report }) => {
     const names = [String(boot.offset), page.clean(shortId(boot.bootId)), String(number)];
     const started = page.clean(report.startedAt.replace('T', ' ')).slice(0, 16);
-    const how = { boot: 'unit', manual: 'hand', rehearsal: 'test' }[report.trigger];
-    const word = report.outcome ?? '-';
+    const how = { boot: 'boot', manual: 'hand', rehearsal: 'test' }[report.trigger];
+    const word = outcomeWords(report);
     return { report, names, started, word, cells: [...names, started, how, word, timeCell(readyAfter(report))] };
   });
 

@@ -1,5 +1,6 @@
 /** Builds the report from the state of a run. */
 import { corosync } from '../cluster/units.ts';
+import type { Identity } from '../engine/event.ts';
 import { eventsOf, type PrerequisiteState, type RunState, type ServiceState } from '../engine/state.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Report, ReportedCluster, ReportedPrerequisite, ReportedService } from './report.ts';
@@ -25,7 +26,7 @@ export function toReport(state: RunState, now: Milliseconds = state.at): Report 
     bootId: run.bootId,
     trigger: run.trigger,
     dryRun: run.dryRun,
-    attempt: run.attempt ?? null,
+    ...placeInBoot(run),
     startedAt: run.startedAt,
     durationMs: round(until - run.at),
     outcome: end?.outcome ?? null,
@@ -42,6 +43,10 @@ export function toReport(state: RunState, now: Milliseconds = state.at): Report 
     defects: [],
     events: eventsOf(state).map(event => (run.at === 0 ? event : { ...event, at: round(event.at - run.at) })),
   };
+}
+
+function placeInBoot({ attempt, earlier }: Identity): Pick<Report, 'attempt' | 'earlier'> {
+  return { attempt: attempt ?? null, earlier: earlier ?? null };
 }
 
 /** Converts the timestamp of an event to the milliseconds since the start of the run. */

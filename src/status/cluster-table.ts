@@ -1,6 +1,7 @@
 /** The text of `muster status --cluster`. */
 import type { ClusterOverview, NodeOverview } from '../cluster/overview.ts';
 import { formatMoment } from '../lib/iso-time.ts';
+import { outcomeWords } from '../report/phrases/outcome.ts';
 import { Page, type Paint, type Style, type Tone } from '../report/text/layout.ts';
 import { padEnd, widthOf } from '../report/text/wrap.ts';
 
@@ -17,6 +18,7 @@ export function renderCluster({ nodes, dc, unseen }: ClusterOverview, style: Sty
   };
 
   for (const row of rows) page.add(row.map(write).join('  ').trimEnd());
+  for (const { node, waited } of nodes) if (waited) page.say(`${page.clean(node)}: `, `the boot waited ${waited}`);
   for (const text of unseen) page.say('not seen: ', text);
   return String(page);
 }
@@ -27,7 +29,7 @@ function cellsOf({ node, state, outcome, degraded, unmet, publishedAt }: NodeOve
   return [
     [node],
     [node === dc ? `${state}, DC` : state, toneOfState(state)],
-    outcome === null ? ['-'] : [outcome, toneOfOutcome({ outcome, degraded })],
+    outcome === null ? ['-'] : [outcomeWords({ outcome }), toneOfOutcome({ outcome, degraded })],
     [publishedAt === null ? '-' : formatMoment(publishedAt)],
     [unmet.join(', ')],
   ];

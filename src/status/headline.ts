@@ -101,12 +101,14 @@ export function headlineOf(view: StatusView): Headline {
   const { effect, reason, remedy } = obstacleWords(obstacles);
   const mustRun = daemons.filter(({ unit }) => !optional.includes(unit) && !finished.includes(unit));
   // A headline that names a stopped optional service keeps its message, so that the obstacle does not hide it.
-  const isImpeded = allWork(mustRun) && head.state !== 'not-working';
+  // So does `NO RUN`, which would otherwise read as if the obstacle kept the node from running.
+  const isImpeded = allWork(mustRun) && head.state !== 'not-working' && head.state !== 'no-run';
+  const isOnlyNew = head.state === 'no-run' && allWork(view.daemons);
   return {
     ...head,
-    isImpeded: isImpeded && head.state !== 'no-run',
+    isImpeded,
     tone: head.tone === 'good' ? 'doubtful' : head.tone,
-    message: present(!isImpeded && head.message, effect).join('; '),
+    message: present(!isImpeded && head.message, effect).join(isOnlyNew ? ', but ' : '; '),
     reason: present(reason, head.tone !== 'good' && head.reason).join('; '),
     remedy: present(remedy, head.remedy).join('; '),
   };

@@ -1,10 +1,13 @@
 /** Computes the Nagios level and the one-line output of `muster status --check`. */
+import type { Milliseconds } from '../lib/duration.ts';
 import { shortList } from '../lib/text.ts';
 import type { checkStatus } from '../messages/exit-status.ts';
 import { isAlarming } from '../outlook/next-boot.ts';
-import { prefixed, present, safeLine } from '../report/text/layout.ts';
+import { bootOf, continuesBoot } from '../report/boot-so-far.ts';
+import type { Report } from '../report/report.ts';
+import { prefixed, present, safeLine, timed } from '../report/text/layout.ts';
 import { cut } from '../report/text/wrap.ts';
-import { describeAttempt, describeCluster } from '../report/phrases/outcome.ts';
+import { describeCluster } from '../report/phrases/outcome.ts';
 import { firstWordOf, headlineOf, type Headline } from './headline.ts';
 import { wordOf, type NodeState } from './node-state.ts';
 import { crashesOf, isUnchecked, notWorking, type StatusView } from './view.ts';
@@ -32,13 +35,17 @@ export function healthOf(view: StatusView): Health {
     // A starting node is only WARNING during the first attempt of muster.service, so monitoring wakes nobody before the
     // deadline has passed once.
     const level = report.attempt && isRequiredServiceDown(view) ? 'CRITICAL' : 'WARNING';
-    const text = `${wordOf('in-progress')}: ${report.reason}${prefixed('; ', describeAttempt(report.attempt))}`;
+    const text = `${wordOf('in-progress')}: ${report.reason}${prefixed('; ', sinceTheBoot(report, running.sinceWritten))}`;
     return { level, state: 'in-progress', text: [text, ...evidenceOf(view)].join('; ') };
   }
 
   const head = headlineOf(view);
   const level = levelOf(view, head);
   return { level, state: head.state, text: describe(view, head, level), command: view.obstacles[0]?.command };
+}
+
+function sinceTheBoot(report: Report, sinceWritten: Milliseconds): string {
+  return continuesBoot(report) ? timed('the boot has waited ', bootOf(report, sinceWritten)?.tookMs) : '';
 }
 
 const healthyStates: ReadonlySet<NodeState> = new Set<NodeState>(['ready', 'working', 'no-run']);

@@ -4,20 +4,23 @@ import { clusterDaemons } from '../cluster/units.ts';
 import { apply, initialState, type RunState } from '../engine/state.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { count, shortList } from '../lib/text.ts';
+import { earlierOf } from '../report/boot-so-far.ts';
 import { progressLines } from '../report/live/frame.ts';
 import type { Report } from '../report/report.ts';
+import { wholeBoot } from '../report/whole-boot.ts';
 import { Page, present, type Style } from '../report/text/layout.ts';
 import { addBriefly } from '../report/text/next-boot.ts';
 import { padEnd, widthOf } from '../report/text/wrap.ts';
 import {
   adviceWhileWaiting,
-  describeAttempt,
   describeCluster,
   describeStart,
   describeTrigger,
+  outcomeWords,
   stopMeaning,
+  storyOf,
 } from '../report/phrases/outcome.ts';
-import { daemonName } from '../report/phrases/phase.ts';
+import { daemonName, sinceBoot } from '../report/phrases/phase.ts';
 import { mostFailed } from './failed-units.ts';
 import { firstWordOf, headlineOf, type Headline } from './headline.ts';
 import { crashesOf, type LiveDaemon, type StatusView } from './view.ts';
@@ -65,9 +68,17 @@ function addHeadline(page: Page, head: Headline): void {
 }
 
 function addLastRun(page: Page, report: Report, { bootId }: StatusView, { isOfRun }: Headline): void {
-  const outcome = !isOfRun && (report.outcome ?? 'ended without a report');
-  const facts = present(outcome, report.bootId !== bootId && 'in an earlier boot', describeStart(report));
-  page.say('  last run: ', `${facts.join(', ')}, took ${formatDuration(report.durationMs)}`);
+  const shown = wholeBoot(report);
+  const isThisBoot = report.bootId === bootId;
+  const outcome = !isOfRun && (report.outcome ? outcomeWords(report) : 'ended without a report');
+  const facts = present(outcome, !isThisBoot && 'in an earlier boot', describeStart(shown));
+  page.say('  last start: ', `${facts.join(', ')}, took ${formatDuration(shown.durationMs)}`);
+  if (!isThisBoot) return;
+
+  // After a start that failed, somebody may have started the cluster, so muster does not know how long the node was out.
+  const { Boot = '', ...story } = storyOf(shown);
+  for (const [label, text] of Object.entries({ Boot: shown.boot?.isOver ? Boot : '', ...story }))
+    if (text !== '') page.say(`  ${label.toLowerCase()}:`.padEnd(11), text);
 }
 
 function addRunning(page: Page, report: Report, { pid, sinceWritten }: NonNullable<StatusView['running']>): void {
@@ -75,8 +86,7 @@ function addRunning(page: Page, report: Report, { pid, sinceWritten }: NonNullab
   const elapsed = report.durationMs + sinceWritten;
   const where = `${page.clean(report.host)} (${describeTrigger(report)}, pid ${pid})`;
 
-  page.add(`${page.paint('in progress', 'doubtful')} for ${formatDuration(elapsed)} on ${where}`);
-  if (report.attempt) page.say('  ', describeAttempt(report.attempt, elapsed));
+  page.add(`${page.paint('in progress', 'doubtful')} for ${formatDuration(sinceBoot(state, elapsed))} on ${where}`);
   if (state.stop) page.say('  ', stopMeaning[state.stop.cause]);
   if (state.held) page.say('  ', `held: ${state.held.reason}`);
   page.add(...progressLines(state, elapsed, { ...page.style, most: mostLines, isWhole: true }));
@@ -87,8 +97,12 @@ function addRunning(page: Page, report: Report, { pid, sinceWritten }: NonNullab
  * Rebuilds the state of a run by replaying the events in its report. The latest result of each prerequisite comes from
  * `report.prerequisites` instead, because a report drops some events of a prerequisite that keeps changing.
  */
-function stateOf({ events, prerequisites }: Report): RunState {
-  const state = events.reduce(apply, initialState);
+function stateOf(report: Report): RunState {
+  const { events, prerequisites } = report;
+  const replayed = events.reduce(apply, initialState);
+  // The events of 0.1.0 to 0.3.0 lack the sum of the boot.
+  const earlier = earlierOf(report);
+  const state = earlier && replayed.run ? { ...replayed, run: { ...replayed.run, earlier } } : replayed;
   return prerequisites.reduce((now, { name, state: is, seen, detail }) => {
     const row = now.prerequisites.get(name);
     if (!row || seen === null || is === 'skipped' || row.observation?.reason === detail) return now;

@@ -57,7 +57,7 @@ describe('muster explain', () => {
     expect(code).toBe(0);
     expect(out.match(/^\S.*$/gm)).toEqual(codeGroups().map(({ title }) => title));
     for (const name of Object.keys(messages)) expect(out).toMatch(new RegExp(`^  ${name}  `, 'm'));
-    expect(out).toMatch(/^ {2}late +a deadline passed$/m);
+    expect(out).toMatch(/^ {2}late +a time limit passed, which ends a run by hand$/m);
     expect(out.split('\n').filter(line => line.length > 80)).toEqual([]);
   });
 

@@ -35,6 +35,15 @@ async function run(argv: readonly string[], scenario?: string, text: string = fi
 }
 
 describe('muster rehearse', () => {
+  test('says that a boot keeps waiting for what never comes', async () => {
+    const { code, out } = await run(['--never', 'data']);
+    expect(code).toBe(124);
+    expect(out.replace(/\s+/g, ' ')).toMatch(
+      /but a boot keeps waiting .* muster skip data - a boot keeps waiting, with no limit/,
+    );
+    expect(out).not.toContain('muster up');
+  });
+
   test('prints the report of up, marked as a rehearsal, and the course of the run on stderr', async () => {
     const { code, out, err } = await run(['--delay', 'data=5min']);
     expect(code).toBe(0);

@@ -30,16 +30,17 @@ describe.each(pacemakers)('the overview of %s', version => {
           degraded: true,
           unmet: ['nas', 'clock'],
           publishedAt: '2026-11-22T15:00:00.000Z',
+          waited: null,
         },
-        { node: 'n2', state: 'online', outcome: null, degraded: null, unmet: [], publishedAt: null },
+        { node: 'n2', state: 'online', outcome: null, degraded: null, unmet: [], publishedAt: null, waited: null },
       ],
       unseen: [
         'there is no result of n2, because the file there lacks publish: true, or pacemaker was started without muster',
       ],
     });
-    expect(renderCluster(overview, style)).toBe(`NODE  PACEMAKER   MUSTER    WHEN                     UNMET
-n1    online, DC  degraded  2026-11-22 15:00:00 UTC  nas, clock
-n2    online      -         -
+    expect(renderCluster(overview, style)).toBe(`NODE  PACEMAKER   MUSTER        WHEN                     UNMET
+n1    online, DC  partly ready  2026-11-22 15:00:00 UTC  nas, clock
+n2    online      -             -
 not seen: there is no result of n2, because the file there lacks publish: true,
           or pacemaker was started without muster
 `);

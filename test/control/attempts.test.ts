@@ -20,16 +20,16 @@ test('a late run at boot says that it tries again by itself, and the next which 
   expect(first.code).toBe(124);
   expect(first.err).not.toContain('attempt');
   expect(first.err).toMatch(/^<3>to do: muster\.service keeps trying by itself until it works$/m);
-  expect(told.at(-1)).toMatch(/^STATUS=late after 32s, trying again: /);
+  expect(told.at(-1)).toMatch(/^STATUS=still waiting after 32s, no limit at boot: /);
   await one.world.host.clock.advance(1000);
   one.world.host.files.put('/proc/401/cmdline', { text: '/usr/local/sbin/muster\0up\0' });
   const second = await one.begin('up');
   await one.world.host.clock.advance(5000);
   const [begun] = second.err.split('\n');
   expect(begun).toMatch(/^<6>muster 0\.1\.0 on n1: .*; attempt 2, trying for 33s; last time late: san$/);
-  expect(told.at(-1)).toMatch(/^STATUS=attempt 2, trying for \d+s; last time late: san; waiting for san, /);
+  expect(told.at(-1)).toMatch(/^STATUS=waiting for san, 3\d+s, no limit at boot: /);
   expect((await one.run('status')).out).toMatch(
-    /^in progress for 5s on n1 \(by systemd, pid 401\)\n {2}attempt 2, trying for 38s; last time late: san\n/,
+    /^in progress for 38s on n1 \(by systemd, pid 401\)\nWaiting 38s, no limit at boot: /,
   );
   await second.end();
   const third = await one.run('up');

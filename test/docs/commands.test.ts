@@ -25,8 +25,15 @@ const sampleOverview = renderCluster(
     schema: 'muster.cluster/1',
     dc: 'n1',
     nodes: [
-      { ...published, node: 'n1', outcome: 'degraded', unmet: ['nas'], publishedAt: '2026-11-22T15:23:03.124Z' },
-      { ...published, node: 'n2', outcome: 'ready', publishedAt: '2026-11-22T15:23:09.957Z' },
+      {
+        ...published,
+        node: 'n1',
+        outcome: 'degraded',
+        unmet: ['nas'],
+        publishedAt: '2026-11-22T15:23:03.124Z',
+        waited: null,
+      },
+      { ...published, node: 'n2', outcome: 'ready', publishedAt: '2026-11-22T15:23:09.957Z', waited: null },
     ],
     unseen: [],
   },

@@ -151,7 +151,7 @@ describe('the rows', () => {
 test('what took most of the run is told in a sentence', () => {
   expect(timeline(slowSan()).heading.lines).toContainEqual([
     'Longest',
-    'san, 2min 29s, 77 % of the run: 10.9.0.1:3260: no answer within 2s',
+    'san, 2min 29s, 77 % of the time: 10.9.0.1:3260: no answer within 2s',
   ]);
 });
 

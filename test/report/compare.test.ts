@@ -169,10 +169,8 @@ describe('the comparison in words', () => {
     const text = renderComparison(held(boot({ san: 12_000, joined: 500 }), boot()), style);
     expect(text).toBe(
       [
-        'READY on alpha: run 1 of this boot (a1b2c33c), 2026-03-01 03:12:09 +01:00, by',
-        '      systemd',
-        '  against: run 1 of boot -1 (a1b2c33b), 2026-03-01 03:12:09 +01:00, by systemd:',
-        '           ready',
+        'READY on alpha: this boot (a1b2c33c), 2026-03-01 03:12:09 +01:00, by systemd',
+        '  against: boot -1 (a1b2c33b), 2026-03-01 03:12:09 +01:00, by systemd: ready',
         '  ready:   after 16s, before after 8.2s: 8.1s slower',
         '',
         'Slower                           before       now    change',

@@ -17,15 +17,15 @@ services: [corosync, pacemaker, { unit: pcsd, requires: [shared] }]
     .toMatchInlineSnapshot(`
       "digraph muster {
         rankdir=LR;
-        label="Longest attempt: 36min 48s\\nFindings: 1 error (muster plan)";
+        label="By hand, muster up ends within 1h 6min, even if every step is\\nslow\\nFindings: 1 error (muster plan)";
         fontname="sans-serif"; node [shape=box, fontname="sans-serif"]; edge [fontname="sans-serif"];
         subgraph cluster_prerequisites {
-          label="Wait for all of these\\nat most 10min together"; style=rounded;
-          "prerequisite ring0" [label="ring0\\naddress 10.77.0.11\\nat most 1min"];
+          label="Wait for all of these\\na run by hand gives up after 10min"; style=rounded;
+          "prerequisite ring0" [label="ring0\\naddress 10.77.0.11\\nby hand at most 1min\\nno limit at boot"];
           "prerequisite nas" [label="nas\\ntcp nas.example.com:2049\\noptional, stable for 5s\\nat most 10min", style=dashed];
         }
         gate [shape=diamond, label="all are met together"];
-        "prerequisite shared" [label="shared\\nmount /srv/shared\\nat most 29min 12s"];
+        "prerequisite shared" [label="shared\\nmount /srv/shared\\nno limit at boot"];
         "service corosync.service" [shape=component, label="corosync.service\\n3 attempts of 1min 30s\\nready within 3min"];
         "service pacemaker.service" [shape=component, label="pacemaker.service\\n3 attempts of 1min 30s\\nready within 3min"];
         "service pcsd.service" [shape=component, label="pcsd.service\\n3 attempts of 1min 30s\\nready within 3min\\nstarts even if the cluster does not"];
@@ -47,7 +47,7 @@ prerequisites:
   data: { path: '/srv/"a\nb" & <c>; }' }
 `;
   const dot = planDot(planRun(config(text)), []);
-  expect(dot).toContain(String.raw`label="data\npath /srv/\"a\\nb\" &amp; <c>; }\nat most 10min"`);
+  expect(dot).toContain(String.raw`label="data\npath /srv/\"a\\nb\" &amp; <c>; }\nno limit at boot"`);
 });
 
 test('two disks are told from each other by the end of their names', () => {
@@ -57,9 +57,9 @@ implicit: false
 prerequisites: { data: { device: ${disk}10 }, log: { device: ${disk}11 }, other: { device: "${disk}/${'x'.repeat(60)}12" } }
 `;
   const dot = planDot(planRun(config(text)), []);
-  expect(dot).toContain(String.raw`label="data\ndevice\n${disk}10\nat most 10min"`);
-  expect(dot).toContain(String.raw`label="log\ndevice\n${disk}11\nat most 10min"`);
-  expect(dot).toContain(String.raw`${disk}/\n${'x'.repeat(60)}12\nat most 10min"`);
+  expect(dot).toContain(String.raw`label="data\ndevice\n${disk}10\nno limit at boot"`);
+  expect(dot).toContain(String.raw`label="log\ndevice\n${disk}11\nno limit at boot"`);
+  expect(dot).toContain(String.raw`${disk}/\n${'x'.repeat(60)}12\nno limit at boot"`);
 });
 
 test('without prerequisites the gate comes first', () => {

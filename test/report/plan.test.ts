@@ -24,17 +24,16 @@ const style = { columns: 80, colour: false, utf8: true };
 
 test('the tree shows the order, the deadlines and what was found', () => {
   expect(renderPlan(planRun(config(file)), [finding], style)).toMatchInlineSnapshot(`
-    "Wait for all of these, at most 10min together
-      ├─ data             mount /srv/data                at most 10min
-      ├─ ring0            address 10.77.0.11             at most 1min
-      │  └─ nas           tcp nas.example.com:2049       2min, by 3min at the latest
-      │                   (stable for 5s, also after link0)
-      ├─ link0            link eth0                      at most 10s
-      ├─ clock            command /usr/bin/chronyc       at most 30s
-      │                   waitsync 1
+    "Wait for all of these; a run by hand gives up after 10min
+      ├─ data             mount /srv/data                           no limit at boot
+      ├─ ring0            address 10.77.0.11                        no limit at boot
+      │  │                (by hand at most 1min)
+      │  └─ nas           tcp nas.example.com:2049                  no limit at boot
+      │                   (stable for 5s, by hand at most 2min, also after link0)
+      ├─ link0            link eth0 (by hand at most 10s)           no limit at boot
+      ├─ clock            command /usr/bin/chronyc waitsync 1       at most 30s
       │                   (optional)
-      └─ corosync-config  corosync-config valid          at most 10min
-                          (implicit)
+      └─ corosync-config  corosync.conf is valid (added by muster)  no limit at boot
 
     Start these in order, once all prerequisites are met
       1. corosync.service    3 attempts of 1min 30s (TimeoutStartSec), then ready
@@ -44,10 +43,7 @@ test('the tree shows the order, the deadlines and what was found', () => {
       3. pcsd.service        3 attempts of 1min 30s (TimeoutStartSec), then ready
                              within 3min; starts even if the cluster does not
 
-    Longest attempt  26min 48s: 10min for the prerequisites, 16min 48s to start and
-                     verify; up to 30min more if other jobs of systemd delay the
-                     services. At boot, muster then tries again while a required
-                     prerequisite is unmet
+    By hand        muster up ends within 56min 48s, even if every step is slow
 
     Findings
       warning  stop-order: at power-off systemd stops srv-data.mount while pacemaker
@@ -80,14 +76,14 @@ prerequisites:
   ${other}: { tcp: "nas.example.com:2049", after: [${long}, data] }
 `;
   expect(renderPlan(planRun(config(text)), [], style).split('\n\n')[0]).toMatchInlineSnapshot(`
-    "Wait for all of these, at most 10min together
-      └─ data    mount /srv/data                                       at most 10min
+    "Wait for all of these; a run by hand gives up after 10min
+      └─ data    mount /srv/data                                    no limit at boot
          └─ aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa
             │    command /usr/bin/check 'word word word word word      at most 10min
             │    word word word word word word word wor…
             │    (optional)
             └─ bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb
-                 tcp nas.example.com:2049 (also after data)            at most 10min"
+                 tcp nas.example.com:2049 (also after data)         no limit at boot"
   `);
   for (const utf8 of [true, false]) {
     for (const line of renderPlan(planRun(config(text)), [], { ...style, utf8 }).split('\n'))
@@ -106,13 +102,13 @@ prerequisites:
 `;
   const shown = renderPlan(planRun(config(text)), [], style).split('\n\n')[0];
   expect(shown).toMatchInlineSnapshot(`
-    "Wait for all of these, at most 10min together
-      ├─ data-lun  device                                              at most 10min
+    "Wait for all of these; a run by hand gives up after 10min
+      ├─ data-lun  device                                           no limit at boot
       │  │         /dev/disk/by-id/dm-uuid-mpath-3624a93704ee7cbd6b1d94f0500011010
       │  │         (stable for 5s)
-      │  └─ state  path                                                at most 10min
+      │  └─ state  path                                             no limit at boot
       │            /scratch/slurm/state/of/the/controller/and/its/jobs (directory)
-      └─ script    command /bin/sh -c                                  at most 10min
+      └─ script    command /bin/sh -c                               no limit at boot
                    xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx
                    xxx…"
   `);
@@ -162,8 +158,8 @@ services: [{ unit: corosync, requires: [ring0] }, pacemaker, { unit: pcsd, requi
 `;
   const planned = planRun(config(text));
   expect(renderPlan(planned, [], style)).toMatchInlineSnapshot(`
-    "Wait for all of these, at most 10min together
-      └─ ring0  address 10.77.0.11                                     at most 10min
+    "Wait for all of these; a run by hand gives up after 10min
+      └─ ring0  address 10.77.0.11                                  no limit at boot
 
     Start these in order, once all prerequisites are met
       1. corosync.service    3 attempts of 1min 30s (TimeoutStartSec), then ready
@@ -171,14 +167,11 @@ services: [{ unit: corosync, requires: [ring0] }, pacemaker, { unit: pcsd, requi
       2. pacemaker.service   3 attempts of 1min 30s (TimeoutStartSec), then ready
                              within 3min
       3. pcsd.service        waits for ring0 and shared (mount /srv/shared,
-                             optional, after ring0), at most 10min; then 3 attempts
-                             of 1min 30s (TimeoutStartSec), then ready within 3min;
-                             starts even if the cluster does not
+                             optional, after ring0), no limit at boot; then 3
+                             attempts of 1min 30s (TimeoutStartSec), then ready
+                             within 3min; starts even if the cluster does not
 
-    Longest attempt  36min 48s: 10min for the prerequisites, 26min 48s to start and
-                     verify; up to 30min more if other jobs of systemd delay the
-                     services. At boot, muster then tries again while a required
-                     prerequisite is unmet
+    By hand        muster up ends within 1h 6min, even if every step is slow
 
     No findings
     "

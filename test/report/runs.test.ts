@@ -65,11 +65,11 @@ describe('the list of runs', () => {
     );
     expect(renderRuns(list, style)).toBe(
       [
-        'Boot  Id        Run  Started (+01:00)  How   Outcome  Ready  Longest wait',
-        '   0  a1b2c314    1  2026-03-20 03:12  unit  ready     8.2s  san 3.1s',
-        '  -1  a1b2c313    1  2026-03-19 03:12  unit  late         -  san 2min',
-        '  -2  a1b2c312    1  2026-03-18 03:12  unit  held         -  -',
-        '  -3  a1b2c311    1  2026-03-17 03:12  hand  ready     60ms  -',
+        'Boot  Id        Run  Started (+01:00)  By    Outcome    Ready  Longest wait',
+        '   0  a1b2c314    1  2026-03-20 03:12  boot  ready       8.2s  san 3.1s',
+        '  -1  a1b2c313    1  2026-03-19 03:12  boot  not ready      -  san 2min',
+        '  -2  a1b2c312    1  2026-03-18 03:12  boot  held           -  -',
+        '  -3  a1b2c311    1  2026-03-17 03:12  hand  ready       60ms  -',
         '',
       ].join('\n'),
     );
@@ -100,9 +100,9 @@ describe('the list of runs', () => {
     );
     expect(renderRuns(list, { ...style, utf8: true })).toBe(
       [
-        'Boot  Id        Run  Started (+01:00)  How   Outcome          Ready  Waited for',
-        '   0  a1b2c314    1  2026-03-20 03:12  unit  ready        12min 34s  san 13min',
-        '  -1  a1b2c313    1  2026-03-19 03:12  unit  interrupted          -  storag… 45s',
+        'Boot  Id        Run  Started (+01:00)  By    Outcome          Ready  Waited for',
+        '   0  a1b2c314    1  2026-03-20 03:12  boot  ready        12min 34s  san 13min',
+        '  -1  a1b2c313    1  2026-03-19 03:12  boot  interrupted          -  storag… 45s',
         '',
       ].join('\n'),
     );
@@ -110,7 +110,7 @@ describe('the list of runs', () => {
 
   test('leaves out the zone of the times when they have several', () => {
     const text = renderRuns(kept(inBoot(20), inBoot(19, undefined, { startedAt: '2026-03-29T03:12:09+02:00' })), style);
-    expect(text.split('\n')[0]).toMatch(/ Started {11}How /);
+    expect(text.split('\n')[0]).toMatch(/ Started {11}By /);
   });
 
   test('is a document for programs, too', () => {

@@ -148,7 +148,7 @@ describe('docs/report.md', () => {
   const page = readFileSync(new URL('../../docs/report.md', import.meta.url), 'utf8');
   const documented = (title: string) => {
     const section = page.split(/^## /m).find(part => part.startsWith(title)) ?? '';
-    return [...section.matchAll(/^\| `([^`]+)` \|/gm)].map(match => match[1]);
+    return (section.match(/^- `\w+`(, `\w+`)*/gm) ?? []).flatMap(keys => keys.match(/\w+/g) ?? []);
   };
   const report = reportOf(runs.retriedBoot());
 
@@ -160,9 +160,12 @@ describe('docs/report.md', () => {
     ['The cluster', report.cluster],
     ['A finding', runs.stopOrder],
     ['A diagnosis', diagnosis],
-    ['Outcomes', outcomeMeaning],
   ])('lists exactly the keys of: %s', (title, object) => {
     expect(documented(title)).toEqual(Object.keys(object ?? {}));
+  });
+
+  it.each(Object.keys(outcomeMeaning))('names the outcome %s', outcome => {
+    expect(page).toContain(`\`${outcome}\``);
   });
 });
 
@@ -173,7 +176,7 @@ describe('the one line on what is waited for', () => {
   it.each([
     [0, 'waiting for data and 1 more (and 1 optional): the first check has not finished'],
     [60_000, 'waiting for data and 1 more: /srv/data: not mounted'],
-    [120_500, 'san is late: 10.9.0.1:3260: no answer within 2s'],
+    [120_500, 'san is missing: 10.9.0.1:3260: no answer within 2s'],
     [130_000, ''],
   ])('at %i ms', (time, line) => {
     expect(at(runs.lateBoot(), time)).toBe(line);
@@ -181,7 +184,7 @@ describe('the one line on what is waited for', () => {
 
   it('tells how long, when it is asked at a moment', () => {
     expect(at(runs.lateBoot(), 60_000, 60_000)).toBe(
-      'waiting for data and 1 more, 1min of at most 10min: /srv/data: not mounted',
+      'waiting for data and 1 more, 1min, no limit at boot: /srv/data: not mounted',
     );
     expect(at(runs.retriedBoot(), 6000, 6000)).toBe(
       'corosync.service: start failed, next attempt in 1.3s: failed (exit-code): exited with status 8',

@@ -9,6 +9,7 @@ const silent: NodeOverview = {
   degraded: null,
   unmet: [],
   publishedAt: null,
+  waited: null,
 };
 const codes = { green: 32, yellow: 33, red: 31 };
 type Colour = keyof typeof codes;
@@ -27,10 +28,10 @@ describe('the table of the cluster', () => {
       { node: 'hamburg-3', state: 'OFFLINE' },
     ];
     expect(table(nodes, false).split('\n')).toEqual([
-      'NODE       PACEMAKER   MUSTER    WHEN                     UNMET',
-      'alpha      online      degraded  2026-03-01 03:12:09 UTC  clock, nas',
-      'beta       online, DC  ready     2026-03-01 03:12:09 UTC',
-      'hamburg-3  OFFLINE     -         -',
+      'NODE       PACEMAKER   MUSTER        WHEN                     UNMET',
+      'alpha      online      partly ready  2026-03-01 03:12:09 UTC  clock, nas',
+      'beta       online, DC  ready         2026-03-01 03:12:09 UTC',
+      'hamburg-3  OFFLINE     -             -',
       '',
     ]);
   });
@@ -51,6 +52,11 @@ describe('the table of the cluster', () => {
     ['degraded', 'yellow', true],
     ['failed', 'red', false],
   ])('shows the outcome %s in %s where muster-degraded is %s', (outcome, colour, degraded) => {
-    expect(table([{ outcome, degraded }], true)).toContain(`\u001b[${codes[colour]}m${outcome}`);
+    const words = outcome.replace('degraded', 'partly ready');
+    expect(table([{ outcome, degraded }], true)).toContain(`\u001b[${codes[colour]}m${words}`);
+  });
+
+  it('says below the table what a boot has waited for', () => {
+    expect(table([{ waited: '3h for san' }], false)).toMatch(/\nn1: the boot waited 3h for san\n$/);
   });
 });

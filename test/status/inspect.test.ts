@@ -36,7 +36,7 @@ describe('after a boot that failed', () => {
     ]);
     const words = out.replaceAll(/\s+/g, ' ');
     expect(words).toContain(`why: the file has 1 problem: ${configFile}:3:12: unknown`);
-    expect(words).toContain('to do: muster check last run: ready, in an earlier boot, ');
+    expect(words).toContain('to do: muster check last start: ready, in an earlier boot, ');
     expect(out).not.toMatch(/^READY/m);
   });
 
@@ -132,7 +132,7 @@ describe('when what is so now is not what the run found', () => {
     expect(one.world.host.clock.now() - before).toBeLessThanOrEqual(3000);
     expect(out).toMatch(/^NOT WORKING on n1: (?:corosync|pacemaker): no answer within 2s: /);
     expect(out.replaceAll(/\s+/g, ' ')).toMatch(
-      /to do: - wait for it.*: muster up - if it hangs: muster up --recover (?:cluster: quorate )?last run: ready, /,
+      /to do: - wait for it.*: muster up - if it hangs: muster up --recover (?:cluster: quorate )?last start: ready, /,
     );
     expect(out).not.toMatch(/^ {2}why: /m);
   });

@@ -16,7 +16,7 @@ import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { mostNamed, shortList } from '../../lib/text.ts';
 import type { Clock } from '../../ports.ts';
 import { beginOf, narrate, unmetWords, type Line } from '../phrases/journal.ts';
-import { lastSeen } from '../phrases/phase.ts';
+import { lastSeen, noLimit } from '../phrases/phase.ts';
 import type { Report } from '../report.ts';
 import { safeLine } from '../text/layout.ts';
 import { logStep } from '../text/steps.ts';
@@ -259,7 +259,7 @@ export class Journal {
     const isNews = missing.length === 0 && reason !== this.#earlier?.reason;
     if (!isDue && !isNews) return [];
 
-    const what = facts.length > 0 ? `, with no limit at boot, for ${shortList(facts, mostNamed, '; ')}` : `: ${reason}`;
+    const what = facts.length > 0 ? `, with ${noLimit}, for ${shortList(facts, mostNamed, '; ')}` : `: ${reason}`;
     const subject = missing.length === 1 ? missing[0]?.planned.name : '';
     const text = `still waiting after ${formatDuration(elapsed)}${what}`;
     return [{ level: 'error', text }, ...this.#newSteps('error', advice, subject)];

@@ -7,10 +7,14 @@ import type { EventSink } from '../../engine/event.ts';
 import { apply, initialState, type RunState } from '../../engine/state.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import type { Clock } from '../../ports.ts';
+import { bootOf } from '../boot-so-far.ts';
 import { logRemover } from '../private-logs.ts';
 import { prefixed, present, safeLine } from '../text/layout.ts';
 import { cut, widthOf } from '../text/wrap.ts';
-import { describeAttempt, obstacleWords, outcomeMeaning, stopMeaning } from '../phrases/outcome.ts';
+import { toReport } from '../to-report.ts';
+import { longestWaitWords } from '../phrases/boot.ts';
+import { obstacleWords, outcomeMeaning, outcomeWords, stopMeaning } from '../phrases/outcome.ts';
+import { noLimit, sinceBoot } from '../phrases/phase.ts';
 import { describeNow } from '../phrases/run.ts';
 
 export interface StatusNotifierOptions {
@@ -145,7 +149,8 @@ function describe(state: RunState, now: Milliseconds): string {
   if (!run) return '';
   if (!end) {
     const text = held ? describeHeld(held) : describeNow(state, now);
-    return present(stop && stopMeaning[stop.cause], describeAttempt(run.attempt, now - run.at), text).join('; ');
+    const isOnlyStarting = !held && state.gatePassedAt !== undefined && run.earlier?.isOver === false;
+    return present(stop && stopMeaning[stop.cause], isOnlyStarting && waitedWords(state), text).join('; ');
   }
 
   // The final status line stays for the whole boot, but a problem of the running cluster may be gone in seconds. So the
@@ -153,8 +158,16 @@ function describe(state: RunState, now: Milliseconds): string {
   const obstacle = prefixed('see muster status; at that time: ', obstacleWords(state.findings).effect);
   const reason = obstacle || end.reason || outcomeMeaning[end.outcome];
   if (end.outcome === 'held') return describeHeld({ ...end, reason });
-  const again = end.exitCode === restartStatus && run.trigger === 'boot' ? ', trying again' : '';
-  return `${end.outcome} after ${formatDuration(end.at - run.at)}${again}: ${reason}`;
+  const took = formatDuration(sinceBoot(state, end.at));
+  if (end.exitCode === restartStatus && run.trigger === 'boot')
+    return `still waiting after ${took}, ${noLimit}: ${reason}`;
+  const waited = run.earlier ? prefixed('; ', waitedWords(state)) : '';
+  return `${outcomeWords(end)} after ${took}: ${reason}${waited}`;
+}
+
+function waitedWords(state: RunState): string {
+  const report = toReport(state);
+  return prefixed('the boot waited ', longestWaitWords(report && bootOf(report)));
 }
 
 /**

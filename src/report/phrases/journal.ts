@@ -21,7 +21,7 @@ import { count, joinNames, mostNamed, times } from '../../lib/text.ts';
 import { factOf } from '../../systemd/failures.ts';
 import { clean, prefixed, present, timed } from '../text/layout.ts';
 import { logSteps } from '../text/steps.ts';
-import { describeAttempt, describeCluster, outcomeMeaning, stopMeaning, toneOf, withCode } from './outcome.ts';
+import { describeCluster, outcomeMeaning, outcomeWords, stopMeaning, toneOf, withCode } from './outcome.ts';
 import { forCorosync, gateWords, isAtTheGate } from './run.ts';
 import {
   described,
@@ -29,6 +29,7 @@ import {
   isForCorosync,
   marksOf,
   nextAttempt,
+  noLimit,
   notChecked,
   queueWords,
   settledWords,
@@ -286,7 +287,10 @@ function runLines(event: WholeRunEvent, before: RunState, after: RunState): Line
       const { version, host, prerequisites, services, dryRun, attempt } = event;
       const plan = count(prerequisites.length, 'prerequisite') + prefixed(', then ', joinNames(services));
       const dry = dryRun ? ' (dry run: nothing is started)' : '';
-      return say('info', `muster ${version} on ${host}: ${plan}${dry}${prefixed('; ', describeAttempt(attempt))}`);
+      return say(
+        'info',
+        `muster ${version} on ${host}: ${plan}${dry}${timed('; this boot has tried for ', attempt?.triedMs)}`,
+      );
     }
     case 'finding': {
       const { code, severity, message, remedy } = event.finding;
@@ -334,7 +338,8 @@ function runLines(event: WholeRunEvent, before: RunState, after: RunState): Line
       const { at, outcome, reason, advice } = event;
       const took = formatDuration(at - beginOf(before));
       const level = ({ good: 'info', doubtful: 'warning', bad: 'error', none: 'info' } as const)[toneOf(outcome)];
-      return sayWithAdvice(level, `${outcome} after ${took}: ${reason || outcomeMeaning[outcome]}`, advice);
+      const word = outcomeWords({ outcome, trigger: before.run?.trigger });
+      return sayWithAdvice(level, `${word} after ${took}: ${reason || outcomeMeaning[outcome]}`, advice);
     }
   }
 }
@@ -364,7 +369,7 @@ function waitWords({ run, prerequisites, services }: RunState): string {
   if (first.length === 0) return `nothing to wait for before corosync${later}`;
 
   const names = joinNames(first, mostAwaited) + later;
-  if (isEndless) return `waiting, with no limit at boot, for ${names}`;
+  if (isEndless) return `waiting, with ${noLimit}, for ${names}`;
   return `waiting at most ${formatDuration(deadline)} until all of these are met: ${names}`;
 }
 

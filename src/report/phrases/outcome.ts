@@ -1,12 +1,16 @@
 /** Describes how a run ended, when and how it began, and what to do now. */
-import { corosync, pacemaker } from '../../cluster/units.ts';
+import { corosync, lastOfTheCluster, pacemaker } from '../../cluster/units.ts';
 import { restartStatus, toSkip } from '../../engine/ending.ts';
-import { wayOut, type Attempt, type ClusterView, type Outcome, type StopCause } from '../../engine/event.ts';
-import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
+import { wayOut, type ClusterView, type Outcome, type StopCause } from '../../engine/event.ts';
+import { formatDuration } from '../../lib/duration.ts';
 import { formatMoment } from '../../lib/iso-time.ts';
 import { clauses, count, joinNames, mostNamed } from '../../lib/text.ts';
+import { earlierOf } from '../boot-so-far.ts';
 import type { Report, ReportedCluster } from '../report.ts';
 import { present, type Paint, type Tone } from '../text/layout.ts';
+import type { ShownReport } from '../whole-boot.ts';
+import { bootLines } from './boot.ts';
+import { noLimit } from './phase.ts';
 
 /** The meaning of each outcome, which is printed after its name. */
 export const outcomeMeaning: Readonly<Record<Outcome, string>> = {
@@ -15,7 +19,7 @@ export const outcomeMeaning: Readonly<Record<Outcome, string>> = {
   held: 'this node may not join the cluster now',
   failed: 'a service did not start or does not work',
   broken: 'something required is broken and needs a repair',
-  late: 'a deadline passed',
+  late: 'a time limit passed, which ends a run by hand',
   interrupted: 'muster was told to stop',
 };
 
@@ -28,11 +32,20 @@ const dryRunMeaning: Readonly<Partial<Record<Outcome, string>>> = {
   degraded: 'nothing was started, and only something optional or skipped is missing',
 };
 
+/** Returns an outcome in an administrator's words, for places that have no room for its meaning. */
+export function outcomeWords({ outcome, trigger }: { outcome: string | null; trigger?: string | undefined }): string {
+  if (outcome === 'late') return trigger === 'boot' ? 'not ready' : 'timed out';
+  return outcome === 'degraded' ? 'partly ready' : (outcome ?? '-');
+}
+
 /** Says what the outcome of this run means. For a degraded run it also names what is missing. */
 export function meaningOf(outcome: Outcome, report: Report): string {
   const { dryRun, services } = report;
   const { effect } = obstacleWords(report.findings);
   if (effect !== '') return effect;
+
+  if (outcome === 'late' && report.trigger === 'boot') return `muster keeps waiting, with ${noLimit}`;
+  if (outcome === 'late' && report.trigger === 'rehearsal') return 'the rehearsal ends here, but a boot keeps waiting';
 
   const missing = missingIn(report);
   if (missing === '') return (dryRun ? dryRunMeaning[outcome] : undefined) ?? outcomeMeaning[outcome];
@@ -129,14 +142,8 @@ export function describeTrigger({ trigger, dryRun }: Pick<Report, 'trigger' | 'd
 }
 
 /** Says when and how the run began, as in `2026-03-01 03:12:09 +01:00, by hand`. */
-export function describeStart(report: Pick<Report, 'startedAt' | 'trigger' | 'dryRun'>): string {
-  return `${formatMoment(report.startedAt)}, ${describeTrigger(report)}`;
-}
-
-/** Describes a repeated run, as in `attempt 2, trying for 3min; last time late: san`. */
-export function describeAttempt(attempt: Attempt | null | undefined, elapsed: Milliseconds = 0): string {
-  if (!attempt) return '';
-  return `attempt ${attempt.number}, trying for ${formatDuration(attempt.triedMs + elapsed)}; last time ${attempt.last}`;
+export function describeStart(report: Pick<ShownReport, 'startedAt' | 'trigger' | 'dryRun' | 'lastRunMs'>): string {
+  return `${formatMoment(report.startedAt)}, ${report.lastRunMs === undefined ? describeTrigger(report) : 'at boot'}`;
 }
 
 /** The summary at the top of a text, HTML or SVG report: the run's outcome, its reason and what to do. */
@@ -164,13 +171,14 @@ export function isAdvice(label: string): boolean {
  * Builds the summary at the top of a report: the run's outcome, its reason and what to do. `more` adds further lines,
  * as a map from label to text.
  */
-export function headingOf(report: Report, more: Readonly<Record<string, string>> = {}): Heading {
+export function headingOf(report: ShownReport, more: Readonly<Record<string, string>> = {}): Heading {
   const { outcome, host, diagnosis, reason, advice, durationMs } = report;
   const obstacles = obstacleWords(report.findings).reason;
   const lines = {
     Why: obstacles || reason,
     Without: obstacles && missingIn(report),
     Cause: diagnosis?.cause ? withCode(diagnosis.cause) : '',
+    ...storyOf(report),
     Beware: isLeftStranded(report) ? `${stranded.message}; ${stranded.remedy}` : '',
     'To do': outcome === null ? adviceWhileWaiting(report) : advice,
   };
@@ -183,6 +191,32 @@ export function headingOf(report: Report, more: Readonly<Record<string, string>>
     begun: describeStart(report) + describeExit(report),
     lines: Object.entries({ ...lines, ...more }).filter(([, text]) => text !== ''),
   };
+}
+
+/** Returns the lines that tell the boot's wait, if it took several runs or somebody has ended it. */
+export function storyOf(report: ShownReport): Readonly<Record<string, string>> {
+  const { boot, lastRunMs } = report;
+  const earlier = earlierOf(report);
+  if (!boot) {
+    if (earlier?.isOver !== false) return {};
+    return { Boot: `began ${formatDuration(earlier.tookMs)} before this run; all of it: muster report` };
+  }
+
+  if (lastRunMs === undefined && boot.endedBy === '') return {};
+  return {
+    Boot: earlier?.isOver ? `took ${formatDuration(boot.tookMs)}, before this run` : outageWords(report),
+    ...bootLines(boot),
+  };
+}
+
+/** Says for how long the node was out of its cluster, which a wait for a later service does not prolong. */
+function outageWords({ services, prerequisites, durationMs }: Report): string {
+  const unit = lastOfTheCluster(services.map(({ unit }) => unit));
+  const daemon = services.find(one => one.unit === unit);
+  if (!daemon) return '';
+  if (daemon.readyMs === null) return `this node has been out of its cluster for ${formatDuration(durationMs)}`;
+  const isBehind = daemon.foundActive && prerequisites.some(row => row.requiredBy.length > 0);
+  return isBehind ? '' : `this node was out of its cluster for ${formatDuration(daemon.readyMs)}`;
 }
 
 export function adviceWhileWaiting({ prerequisites, findings }: Report): string {

@@ -24,7 +24,10 @@ export const phases = {
   stop: 'being stopped',
   settle: 'all services are ready and must stay so (settle)',
   muster: 'between two steps',
-  finish: 'after the last step',
+  finish: 'final checks',
+  earlier: 'earlier in this boot',
+  held: 'kept out of the cluster',
+  down: 'not started',
 };
 
 export type Phase = keyof typeof phases;
@@ -40,7 +43,7 @@ export function queueWords(jobs: readonly string[]): string {
 export function phaseName({ name, kind }: { readonly name: string; readonly kind: Phase }): string {
   if (name !== '') return name;
   if (kind === 'queue') return 'systemd';
-  return ['pause', 'stagger', 'settle'].includes(kind) ? kind : 'muster';
+  return ['pause', 'stagger', 'settle', 'held'].includes(kind) ? kind : 'muster';
 }
 
 /** True if corosync waits for this prerequisite, and not only a later service. */
@@ -66,6 +69,30 @@ export function inBrackets(marks: readonly string[]): string {
   return marks.length > 0 ? ` (${marks.join(', ')})` : '';
 }
 
+/** Returns what a prerequisite checks. The report's own `text` is in the file's words, which nobody wrote for this kind. */
+export function checkWords({ kind, text }: Pick<ReportedPrerequisite, 'kind' | 'text'>): string {
+  return kind === 'corosync-config' ? 'corosync.conf is valid' : text;
+}
+
+export const noLimit = 'no limit at boot';
+
+/** True if no `timeout` and no `deadline` ends this wait, because muster.service then just tries again. */
+export function hasNoLimit({ planned }: PrerequisiteState, { run }: RunState): boolean {
+  return run?.trigger === 'boot' && planned.required && planned.isForOptional !== true;
+}
+
+/** Returns the time since the boot's first attempt, or since the start of a run that is no part of the boot. */
+export function sinceBoot({ run }: RunState, now: Milliseconds): Milliseconds {
+  return now - (run?.at ?? now) + (run?.earlier?.isOver === false ? run.earlier.tookMs : 0);
+}
+
+/** Returns for how long this run and the boot's earlier ones have waited for the prerequisite without a break. */
+export function waitedFor({ planned, watchedAt }: PrerequisiteState, state: RunState, now: Milliseconds): Milliseconds {
+  const { waits = [], tookMs = 0, isOver } = state.run?.earlier ?? {};
+  const open = waits.find(({ kind, name, toMs }) => kind === 'prerequisite' && name === planned.name && toMs >= tookMs);
+  return open && !isOver ? sinceBoot(state, now) - open.fromMs : now - (watchedAt ?? now);
+}
+
 /**
  * Returns the prerequisite's `timeout` if it expires before the run's deadline, or else undefined. The deadline does
  * not apply to a prerequisite that only services after corosync need, so its timeout is always returned.
@@ -78,9 +105,10 @@ export function ownLimit({ planned, watchedAt }: PrerequisiteState, state: RunSt
 
 /**
  * Says for how long muster has been checking the prerequisite, as in `4s of 2min`. The second part is its own timeout,
- * and is omitted if the run's deadline comes first.
+ * and is omitted if the run's deadline comes first, or if a boot waits on.
  */
 export function timeWords(row: PrerequisiteState, state: RunState, now: Milliseconds): string {
+  if (hasNoLimit(row, state)) return formatDuration(waitedFor(row, state, now));
   return formatDuration(now - (row.watchedAt ?? now)) + timed(' of ', ownLimit(row, state));
 }
 
@@ -114,9 +142,10 @@ export function isUnseen({ state, watchedMs, seen }: ReportedPrerequisite): bool
   return state === 'unmet' && seen === null;
 }
 
-/** Returns the prerequisite's state as the report has it, or `unseen` if it was never checked. */
+/** Returns the prerequisite's state in an administrator's words. */
 export function stateWord(row: ReportedPrerequisite): string {
-  return isUnseen(row) ? 'unseen' : row.state;
+  if (isUnseen(row)) return 'unchecked';
+  return row.state === 'late' ? 'missing' : row.state;
 }
 
 export function toneOfPrerequisite(row: ReportedPrerequisite): Tone {
@@ -161,7 +190,9 @@ export function describeService(
 ): { doing: string; seen: string } {
   const { unit, status, detail, since, retryAt, readyLimit, waitsFor } = row;
   if (waitsFor.length > 0) {
-    const time = (each: PrerequisiteState) => (now === undefined ? '' : `; ${timeWords(each, state, now)}`);
+    const limit = (each: PrerequisiteState) => (hasNoLimit(each, state) ? `, ${noLimit}` : '');
+    const time = (each: PrerequisiteState) =>
+      now === undefined ? '' : `; ${timeWords(each, state, now)}${limit(each)}`;
     const missing = waitsFor.flatMap(name => state.prerequisites.get(name) ?? []);
     const names = missing.map(each => `${each.planned.name} (${lastSeen(each)}${time(each)})`);
     return { doing: `${unit}: ${waitingWords(row, names)}`, seen: '' };

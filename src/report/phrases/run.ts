@@ -4,7 +4,19 @@ import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { joinNames, mostNamed } from '../../lib/text.ts';
 import { gateWait, type Settled } from '../key-times.ts';
 import { prefixed } from '../text/layout.ts';
-import { describeService, isForCorosync, lastSeen, ownLimit, queueWords, phases } from './phase.ts';
+import {
+  describeService,
+  hasNoLimit,
+  isForCorosync,
+  lastSeen,
+  noLimit,
+  ownLimit,
+  queueWords,
+  phases,
+  sinceBoot,
+  timeWords,
+  waitedFor,
+} from './phase.ts';
 
 /**
  * Returns one line that says what the run waits for, and what the last check found. If the present time `now` is given,
@@ -42,13 +54,16 @@ function describeServices(state: RunState, now: Milliseconds | undefined): strin
 }
 
 /**
- * Returns a line such as `san is late: …` for each required prerequisite that is late or broken and so keeps corosync
+ * Returns a line such as `san is missing: …` for each required prerequisite that is late or broken and so keeps corosync
  * from starting. It does so even while muster starts pcsd without the cluster.
  */
 export function decisiveWords({ prerequisites, gatePassedAt }: RunState): string[] {
   if (gatePassedAt !== undefined) return [];
   const lost = prerequisites.rows().filter(({ status }) => status === 'broken' || status === 'late');
-  return lost.flatMap(row => (row.planned.required ? `${row.planned.name} is ${row.status}: ${lastSeen(row)}` : []));
+  const required = lost.filter(({ planned }) => planned.required);
+  return required.map(
+    row => `${row.planned.name} is ${row.status === 'late' ? 'missing' : 'broken'}: ${lastSeen(row)}`,
+  );
 }
 
 /** Returns the heading above the list of unmet prerequisites, such as `Waiting 4s of at most 10min: 2 of 3 met`. */
@@ -56,6 +71,15 @@ export function waitHead(state: RunState, now: Milliseconds, isNarrow: boolean):
   const { prerequisites, retriedAt, run } = state;
   const since = retriedAt ?? run?.at ?? now;
   const met = prerequisites.rows().filter(({ status }) => status === 'met').length;
+  const unmet = unmetPrerequisites(state).filter(isAtTheGate);
+  const isOnlyOptional = unmet.length > 0 && !unmet.some(row => hasNoLimit(row, state));
+  if (run?.trigger === 'boot' && (!isOnlyOptional || run.attempt)) {
+    const whole = formatDuration(sinceBoot(state, now));
+    if (isNarrow) return `${met}/${prerequisites.size} met, ${whole}`;
+    const rest = isOnlyOptional ? remaining(deadlineOf(state), now) : `, ${noLimit}`;
+    return `Waiting ${whole}${rest}: ${met} of ${prerequisites.size} met`;
+  }
+
   const elapsed = formatDuration(now - since);
   const limit = formatDuration(Math.round(deadlineOf(state) - since));
   if (isNarrow) return `${met}/${prerequisites.size} met, ${elapsed} of ${limit}`;
@@ -91,7 +115,10 @@ function remaining(until: Milliseconds, now: Milliseconds | undefined): string {
  * passes first.
  */
 function limitWords(row: PrerequisiteState, state: RunState, now: Milliseconds): string {
+  if (hasNoLimit(row, state)) return `${formatDuration(waitedFor(row, state, now))}, ${noLimit}`;
   const own = ownLimit(row, state);
+  // A later attempt may have a longer deadline than the file, so that figure would puzzle the reader.
+  if (own === undefined && state.run?.attempt) return timeWords(row, state, now) + remaining(deadlineOf(state), now);
   const since = (own === undefined ? (state.retriedAt ?? state.run?.at) : row.watchedAt) ?? now;
   const limit = own ?? Math.round(deadlineOf(state) - since);
   return `${formatDuration(now - since)} of at most ${formatDuration(limit)}`;

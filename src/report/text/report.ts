@@ -23,6 +23,7 @@ import {
 import { allMetWords, forCorosync, gateWords } from '../phrases/run.ts';
 import {
   attemptWords,
+  checkWords,
   daemonName,
   described,
   inBrackets,
@@ -148,7 +149,7 @@ function addPrerequisites(page: Page, report: Report, all: boolean, waitedFor: r
   const [hiddenMet, hiddenUnmet] = [surplus(met, mostMet), surplus(unmet, mostUnmet)];
   const shown = sorted.filter(row => !hiddenMet.has(row) && !hiddenUnmet.has(row));
 
-  const names = page.widest(shown, 20);
+  const widths = { names: page.widest(shown, 20), states: Math.max(7, ...shown.map(row => stateWord(row).length)) };
   const hints = new Set<string>();
   const advice = headingOf(report).lines.find(([label]) => label === 'To do')?.[1] ?? '';
 
@@ -156,7 +157,7 @@ function addPrerequisites(page: Page, report: Report, all: boolean, waitedFor: r
   page.say('', `Prerequisites: ${summaryOf(report, met.length)}`, 'Prerequisites');
   if (hiddenMet.size > 0) page.add(`  met: ${hiddenMet.size} more (-v lists all)`);
   for (const row of shown) {
-    const indent = addPrerequisiteRow(page, row, names);
+    const indent = addPrerequisiteRow(page, row, widths);
     // Each piece of advice is printed only once: in the summary at the top, or else at the first prerequisite that has
     // it.
     if (row.state === 'met' || hints.has(row.hint) || advice.includes(row.hint)) continue;
@@ -166,13 +167,17 @@ function addPrerequisites(page: Page, report: Report, all: boolean, waitedFor: r
   if (hiddenUnmet.size > 0) page.add(`  not met: ${hiddenUnmet.size} more (-v shows all)`);
 }
 
-/** Adds one prerequisite, with a column of `names` characters for its name. Returns the indent of its description. */
-function addPrerequisiteRow(page: Page, row: ReportedPrerequisite, names: number): string {
+/** Adds one prerequisite, with columns of the given widths for its state and name. Returns the indent of its description. */
+function addPrerequisiteRow(
+  page: Page,
+  row: ReportedPrerequisite,
+  { names, states }: Record<'names' | 'states', number>,
+): string {
   const word = stateWord(row);
   const tone = toneOfPrerequisite(row);
   const name = page.clean(row.name);
-  const fact = described(row.description, row.detail || row.text) + inBrackets(marksOf(row));
-  const before = `  ${word.padEnd(7)} ${formatDuration(row.waitedMs).padStart(9)}  `;
+  const fact = described(row.description, row.detail || checkWords(row)) + inBrackets(marksOf(row));
+  const before = `  ${word.padEnd(states)} ${formatDuration(row.waitedMs).padStart(9)}  `;
   const indent = ' '.repeat(before.length + names + 2);
 
   // A prerequisite's name that is wider than its column gets its own line, and the description follows below it.

@@ -193,21 +193,15 @@ describe('muster report --compare', () => {
     const one = withRecords([...goodBoots, record(7, inBoot(7), inBoot(7, reportOf(runs.allUpAlready())))]);
     const { code, out, err } = await one.run('report', '--compare');
     expect([code, err]).toEqual([0, '']);
-    expect(out).toMatch(
-      /^READY on alpha: run 1 of boot -1 \(a1b2c307\), .* by\s+systemd\n {2}against: run 1 of boot -2 /,
-    );
+    expect(out).toMatch(/^READY on alpha: boot -1 \(a1b2c307\), .* by\s+systemd\n {2}against: boot -2 /);
     expect(out).toContain(': no notable difference\n');
   });
 
   test.each([
-    ['another boot', ['--compare', '-3'], /\n {2}against: run 1 of boot -3 /],
-    ['one that is named by its id', ['--compare', 'a1b2c301'], /\n {2}against: run 1 of boot -6 /],
+    ['another boot', ['--compare', '-3'], /\n {2}against: boot -3 /],
+    ['one that is named by its id', ['--compare', 'a1b2c301'], /\n {2}against: boot -6 /],
     ['all that are kept', ['--compare', 'all'], /\n {2}against: 5 boots, -6 to -2: 5 ready\n/],
-    [
-      'an earlier boot with the one before it',
-      ['--boot', '-3', '--compare'],
-      /run 1 of boot -3 .*\s.*\s.*run 1 of boot -4 /,
-    ],
+    ['an earlier boot with the one before it', ['--boot', '-3', '--compare'], /: boot -3 .*\s+against: boot -4 /],
   ])('compares with %s', async (_, options, shows) => {
     const { code, out, err } = await withRecords(goodBoots).run('report', ...options);
     expect([code, out, err]).toEqual([0, expect.stringMatching(shows), '']);

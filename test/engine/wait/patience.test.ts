@@ -30,7 +30,7 @@ describe('a required one that is broken at boot', () => {
       needs: { a: unit('broken') },
       deadline: '600s',
       comes: onlyPcsd('600s', 'late 124'),
-      says: /^prerequisite a was not met within the deadline of 10min: a\.service exited/,
+      says: /^prerequisite a is still not met: a\.service exited/,
       advises: byItself,
     },
     {

@@ -186,7 +186,7 @@ describe('a service that is no longer ready', () => {
     const run = begun().emit({ type: 'stack-settling', duration: 10_000 }).at(5000).emit(wentDown, failed);
     expect(chainOf(reportOf(run.at(5100).emit({ ...end, outcome: 'failed' }).events)).slice(-2)).toEqual([
       '2000 settle 3s: all services are ready and must stay so (settle)',
-      '5000 finish 100ms: after the last step',
+      '5000 finish 100ms: final checks',
     ]);
   });
 });

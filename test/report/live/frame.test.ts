@@ -13,9 +13,9 @@ describe('the live frame', () => {
   it('shows what is waited for, since when, until when, and what was seen last', () => {
     expect(frame(runs.lateBoot(), 25_000)).toMatchInlineSnapshot(`
       "
-      Waiting 25s of at most 10min: 1 of 4 met
+      Waiting 25s, no limit at boot: 1 of 4 met
         data   25s                   /srv/data: not mounted
-        san    25s of 2min           10.9.0.1:3260: connection refused
+        san    25s                   10.9.0.1:3260: connection refused
         clock  25s of 30s, optional  not synchronised
       "
     `);
@@ -24,10 +24,10 @@ describe('the live frame', () => {
   it('gives each prerequisite two lines on a narrow terminal, and cuts them', () => {
     expect(frame(runs.lateBoot(), 25_000, { columns: 40 })).toMatchInlineSnapshot(`
       "
-      1/4 met, 25s of 10min
+      1/4 met, 25s
       data 25s
         /srv/data: not mounted
-      san 25s of 2min
+      san 25s
         10.9.0.1:3260: connection refused
       clock 25s of 30s, optional
         not synchronised
@@ -161,7 +161,7 @@ describe('the live frame', () => {
     const events = stream([]).emit({ type: 'gate-blocked', jobs: ['time-sync.target/start'] }).events;
     expect(frame(events, 3000)).toMatchInlineSnapshot(`
       "
-      Waiting 3s of at most 10min: 0 of 0 met
+      Waiting 3s, no limit at boot: 0 of 0 met
         waiting for systemd jobs that come first: time-sync.target/start
       "
     `);
@@ -181,10 +181,10 @@ describe('the live frame', () => {
   it('still says what is seen on 20 columns', () => {
     expect(frame(runs.lateBoot(), 25_000, { columns: 20 })).toMatchInlineSnapshot(`
       "
-      1/4 met, 25s of 10…
+      1/4 met, 25s
       data 25s
         /srv/data: not m…
-      san 25s of 2min
+      san 25s
         10.9.0.1:3260: c…
       clock 25s of 30s, …
         not synchronised

@@ -53,10 +53,10 @@ describe('the live view', () => {
     expect(screen.text()).toMatchInlineSnapshot(`
       "
       ring0: met after 2.1s: 10.77.0.11: on ens3
-      Waiting 2.1s of at most 10min: 1 of 4 met
-        data             2.1s          /srv/data: not mounted
-        san              50ms of 2min  10.9.0.1:3260: connection refused
-        corosync-config  2.1s          corosync -t: No valid name found for local ho…
+      Waiting 2.1s, no limit at boot: 1 of 4 met
+        data             2.1s  /srv/data: not mounted
+        san              50ms  10.9.0.1:3260: connection refused
+        corosync-config  2.1s  corosync -t: No valid name found for local host
       "
     `);
     await playTo(7990);
@@ -116,7 +116,7 @@ describe('the live view', () => {
   it('counts the seconds while nothing happens, and draws no more often than that', async () => {
     const { screen, playTo } = await show(runs.lateBoot());
     await playTo(10_500);
-    expect(screen.text()).toContain('Waiting 10s of at most 10min');
+    expect(screen.text()).toContain('Waiting 10s, no limit at boot');
     const before = screen.writes();
     await playTo(20_500);
     expect(screen.writes() - before).toBeLessThanOrEqual(11);
@@ -158,7 +158,7 @@ describe('the live view', () => {
     now = 60_000;
     wake();
     await drain();
-    expect(screen.text()).toMatch(/\nWaiting 0 .*\n\^Z\n\$ fg\nWaiting 1min of at most 10min/s);
+    expect(screen.text()).toMatch(/\nWaiting 0, .*\n\^Z\n\$ fg\nWaiting 1min, no limit at boot/s);
   });
 
   it('prints what else is told above its frame, and as it is once it is closed', async () => {
@@ -166,7 +166,7 @@ describe('the live view', () => {
     await playTo(25_000);
     view.err('muster: state-unwritable: no space\n');
     await playTo(26_000);
-    expect(screen.text()).toMatch(/\nmuster: state-unwritable: no space\nWaiting 26s of at most 10min: 1 of 4 met\n/);
+    expect(screen.text()).toMatch(/\nmuster: state-unwritable: no space\nWaiting 26s, no limit at boot: 1 of 4 met\n/);
     expect(screen.text().match(/Waiting/g)).toHaveLength(1);
     await view.close();
     view.err('muster: report-not-kept: no space\n');

@@ -7,19 +7,25 @@ import { describeNow } from '../../../src/report/phrases/run.ts';
 import * as runs from '../support/runs.ts';
 import { fold, prerequisite, stream } from '../support/stream.ts';
 
+const byHand = (event: RunEvent): RunEvent => (event.type === 'run-started' ? { ...event, trigger: 'manual' } : event);
 const hour = 3_600_000;
 const line = (events: readonly RunEvent[], now: number) => statusLine(fold(events.filter(({ at }) => at <= now)), now);
 
 describe('the line for systemctl status', () => {
   it.each([
     [
-      'what is waited for, until when, and what was seen last',
+      'what is waited for, for how long, and what was seen last',
       line(runs.lateBoot(), 25_000),
-      'waiting for data and 1 more (and 1 optional), 25s of at most 10min: /srv/data: not mounted',
+      'waiting for data and 1 more (and 1 optional), 25s, no limit at boot: /srv/data: not mounted',
     ],
     [
-      'the limit of a prerequisite that comes before the deadline',
+      'no timeout of a required prerequisite at boot',
       line(runs.gatePassed().events, 3060),
+      'waiting for san, 960ms, no limit at boot: 10.9.0.1:3260: connection refused',
+    ],
+    [
+      'the timeout of a prerequisite in a run by hand',
+      line(runs.gatePassed().events.map(byHand), 3060),
       'waiting for san, 960ms of at most 2min: 10.9.0.1:3260: connection refused',
     ],
     [
@@ -36,18 +42,25 @@ describe('the line for systemctl status', () => {
     [
       'that a run at boot which was late is not the last one',
       line(runs.lateBoot(), 200_000),
-      'late after 2min 2s, trying again: san was not met within its timeout of 2min; last seen: 10.9.0.1:3260: no answer wit...',
+      'still waiting after 2min 2s, no limit at boot: san was not met within its timeout of 2min; last seen: 10.9.0.1:3260: ...',
     ],
     [
-      'which attempt it is, and for how long there have been any',
+      'for how long the boot has waited',
       line(
-        stream([runs.storage], { attempt: { number: 2, triedMs: 180_000, last: 'late: data' } }).emit({
+        stream([runs.storage], {
+          earlier: {
+            tookMs: 180_000,
+            isOver: false,
+            endedBy: '',
+            waits: [{ kind: 'prerequisite', name: 'data', detail: '', fromMs: 0, toMs: 180_000 }],
+          },
+        }).emit({
           type: 'prerequisite-watched',
           name: 'data',
         }).events,
         0,
       ),
-      'attempt 2, trying for 3min; last time late: data; waiting for data, 0 of at most 10min: the first check has not finished',
+      'waiting for data, 3min, no limit at boot: the first check has not finished',
     ],
     ['nothing before the run began', statusLine(fold([]), 0), ''],
   ])('tells %s', (_, told, expected) => {

@@ -35,10 +35,26 @@ describe('the status', () => {
           why:     the file has 1 problem: /etc/muster/muster.yaml:4:12: unknown kind
                    \`paht\`
           to do:   muster check
-          last run: ready, in an earlier boot, 2026-03-01 03:12:09 +01:00, by systemd,
-                    took 8.2s
+          last start: ready, in an earlier boot, 2026-03-01 03:12:09 +01:00, by systemd,
+                      took 8.2s
         "
       `);
+    });
+
+    it('says that the services work before it names an obstacle', () => {
+      const effect = 'corosync does not see n2';
+      const obstacle = {
+        code: 'peer-unseen',
+        severity: 'warning',
+        effect,
+        message: 'n2 is up',
+        remedy: '',
+        blocks: false,
+      } as const;
+      const bootUnit = { ...installed, active: 'inactive' };
+      expect(status({ bootUnit, daemons: up, obstacles: [obstacle] }).replace(/\s+/g, ' ')).toContain(
+        `muster starts the cluster from the next boot on; every service works now, but ${effect}`,
+      );
     });
 
     it.each<[string, Partial<StatusView>, string, string]>([

@@ -20,9 +20,9 @@ describe('the status', () => {
     expect(status({ report, running: { pid: 412, sinceWritten: 4000 } })).toMatchInlineSnapshot(`
       "
       in progress for 4s on alpha (by systemd, pid 412)
-      Waiting 4s of at most 10min: 1 of 4 met
+      Waiting 4s, no limit at boot: 1 of 4 met
         data   4s                   /srv/data: not mounted
-        san    4s of 2min           10.9.0.1:3260: connection refused
+        san    4s                   10.9.0.1:3260: connection refused
         clock  4s of 30s, optional  not synchronised
         to do:   - srv-data.mount is inactive and nothing starts it:
                      systemctl start srv-data.mount
@@ -36,13 +36,21 @@ describe('the status', () => {
     `);
   });
 
-  it('has for each wait the words of the live view: what must stay so, what is optional, and which attempt it is', () => {
+  it('has for each wait the words of the live view: what must stay so, what is optional, and how long the boot has waited', () => {
     const settling = stream(
       [
         prerequisite('san', 'tcp', 'tcp 10.9.0.1:3260'),
         prerequisite('nas', 'tcp', 'tcp nas:2049', { required: false, timeout: 20_000 }),
       ],
-      { attempt: { number: 2, triedMs: 180_000, last: 'late: san' } },
+      {
+        attempt: { number: 2, triedMs: 180_000, last: 'late: san' },
+        earlier: {
+          tookMs: 180_000,
+          isOver: false,
+          endedBy: '',
+          waits: [{ kind: 'prerequisite', name: 'san', detail: '', fromMs: 0, toMs: 180_000 }],
+        },
+      },
     ).emit({ type: 'prerequisite-watched', name: 'san' }, { type: 'prerequisite-watched', name: 'nas' });
     settling
       .at(1000)
@@ -55,10 +63,9 @@ describe('the status', () => {
     });
     expect(text).toBe(
       `
-in progress for 2s on alpha (by systemd, pid 412)
-  attempt 2, trying for 3min 2s; last time late: san
-Waiting 2s of at most 10min: 0 of 2 met
-  san  2s                   met, not stable yet: 10.9.0.1:3260: open
+in progress for 3min 2s on alpha (by systemd, pid 412)
+Waiting 3min 2s, no limit at boot: 0 of 2 met
+  san  3min 2s              met, not stable yet: 10.9.0.1:3260: open
   nas  2s of 20s, optional  nas:2049: no answer within 2s
 `,
     );
@@ -123,19 +130,19 @@ Waiting 2s of at most 10min: 0 of 2 met
       .emit({ type: 'service-waiting', unit: pcsd, prerequisites: ['shared'] });
     for (let look = 1; look <= 9; look += 1) flapping.observe('shared', 'unmet', `look ${look}`);
     const text = status({ report: reportOf(flapping.events), running: { pid: 412, sinceWritten: 0 } });
-    expect(text).toContain('  pcsd.service: waiting for shared (look 9; 0)\n');
+    expect(text).toContain('  pcsd.service: waiting for shared (look 9; 0, no limit at boot)\n');
   });
 
   it('shows the last run with what to do', () => {
     expect(status({ report: reportOf(runs.lateBoot()) })).toMatchInlineSnapshot(`
       "
-      LATE on alpha: a deadline passed
+      LATE on alpha: muster keeps waiting, with no limit at boot
         why:     in the last run, san was not met within its timeout of 2min; last
                  seen: 10.9.0.1:3260: no answer within 2s
         to do:   - look at the storage server and the way to it:
                      nc -vz 10.9.0.1 3260
                  - muster tries again by itself
-        last run: 2026-03-01 03:12:09 +01:00, by systemd, took 2min 2s
+        last start: 2026-03-01 03:12:09 +01:00, by systemd, took 2min 2s
       Daemon Status:
         corosync: active/disabled   ready
         pacemaker: active/disabled  not ready: node alpha is pending
@@ -152,7 +159,7 @@ Waiting 2s of at most 10min: 0 of 2 met
                      muster up
                  - if it hangs:
                      muster up --recover
-        last run: ready, 2026-03-01 03:12:09 +01:00, by systemd, took 23s
+        last start: ready, 2026-03-01 03:12:09 +01:00, by systemd, took 23s
       Daemon Status:
         corosync: active/disabled   ready
         pacemaker: active/disabled  not ready: node alpha is pending
@@ -218,7 +225,7 @@ Waiting 2s of at most 10min: 0 of 2 met
   it('says so when what failed then works now', () => {
     const up = daemons.map(daemon => ({ ...daemon, active: 'active', ready: true }));
     expect(status({ report: reportOf(runs.lateBoot()), daemons: up })).toContain(
-      'WORKING on alpha: every service works now\n  last run: late, 2026-03-01 03:12:09 +01:00, by systemd, took 2min 2s\n',
+      'WORKING on alpha: every service works now\n  last start: not ready, 2026-03-01 03:12:09 +01:00, by systemd, took 2min 2s\n',
     );
   });
 

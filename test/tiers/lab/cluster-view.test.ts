@@ -100,7 +100,7 @@ describe.each(suites)('two nodes of %s that publish', suite => {
       expect(seen).toMatchObject({ schema: 'muster.cluster/1', nodes });
     }
     expect((await n2.muster(['status', '--cluster'])).stdout).toMatch(
-      /^NODE +PACEMAKER +MUSTER +WHEN +UNMET\nn1 +online(, DC)? +degraded +\S+ \S+ UTC +nas\nn2 +online(, DC)? +ready +\S+ \S+ UTC$/,
+      /^NODE +PACEMAKER +MUSTER +WHEN +UNMET\nn1 +online(, DC)? +partly ready +\S+ \S+ UTC +nas\nn2 +online(, DC)? +ready +\S+ \S+ UTC$/,
     );
   });
 

@@ -107,11 +107,11 @@ describe('a node that boots with late prerequisites', () => {
       /^muster_run_outcome\{outcome="ready"\} 1$/m,
     );
     const list = await node.muster(['report', '--list']);
-    expect(list.stdout, list.stderr).toMatch(/^ +0 .* unit +ready .*\n(?: +-1 .* hand .*\n)? +-1 .* unit +ready /m);
+    expect(list.stdout, list.stderr).toMatch(/^ +0 .* boot +ready .*\n(?: +-1 .* hand .*\n)? +-1 .* boot +ready /m);
     const compared = await node.muster(['report', '--compare']);
     expect([compared.exitCode, compared.stdout], compared.stderr).toEqual([
       0,
-      expect.stringMatching(/^READY on n1: run 1 of this boot .*\s+against: run 1 of boot -1 /s),
+      expect.stringMatching(/^READY on n1: this boot .*\s+against: boot -1 /s),
     ]);
     expect((await node.muster(['report', '--boot', '-1', '--run', '1'])).stdout).toContain('\nWaited for, ');
   });

@@ -101,7 +101,7 @@ describe('a boot whose deadline passes', () => {
     const { stdout } = await node.muster(['status']);
     await node.systemctl('kill', '-s', 'CONT', 'corosync');
     expect(stdout).toMatch(/^NOT WORKING on n1: corosync: no answer within 2s/);
-    expect(stdout).toMatch(/^ {2}to do: {3}[^]*muster up.*\n {2}(cluster: .*\n {2})?last run: ready, /m);
+    expect(stdout).toMatch(/^ {2}to do: {3}[^]*muster up.*\n {2}(cluster: .*\n {2})?last start: ready, /m);
   });
 
   it('says at once what kept a new start of the unit from beginning a run', async () => {

@@ -35,7 +35,7 @@ describe('a boot that waits is told of', () => {
       const told = await statusText();
       return told.startsWith('waiting for data, ') && told;
     });
-    expect(text).toMatch(/^waiting for data, \d.* of at most 10min: \/srv\/data does not exist/);
+    expect(text).toMatch(/^waiting for data, \d.*, no limit at boot: \/srv\/data does not exist/);
     const { stdout } = await node.exec(['systemctl', 'status', '--no-pager', '-n0', 'muster']);
     expect(stdout).toContain(`Status: "waiting for data, `);
   });

@@ -291,7 +291,9 @@ describe('what a service waits for by itself', () => {
 
   it('is what the run waits for then, in the report and in what is shown live', () => {
     const state = own().events.reduce(apply, initialState);
-    expect(describeNow(state, 5000)).toBe('pcsd.service: waiting for shared (/srv/shared: not mounted; 5s)');
+    expect(describeNow(state, 5000)).toBe(
+      'pcsd.service: waiting for shared (/srv/shared: not mounted; 5s, no limit at boot)',
+    );
     expect(toReport(state)?.prerequisites[1]).toMatchObject({
       state: 'unmet',
       requiredBy: ['pcsd.service'],
@@ -300,7 +302,8 @@ describe('what a service waits for by itself', () => {
     expect(liveFrame(state, 5000, { columns: 80, rows: 24, colour: false, utf8: true })).toMatchInlineSnapshot(`
       [
         "Starting for 3s: 0 of 3 ready",
-        "  pcsd.service: waiting for shared (/srv/shared: not mounted; 5s)",
+        "  pcsd.service: waiting for shared (/srv/shared: not mounted; 5s, no limit at",
+        "    boot)",
       ]
     `);
   });

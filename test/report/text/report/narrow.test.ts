@@ -58,12 +58,12 @@ describe('on 40 columns', () => {
       '  ├─ a-storage-array-with-a-long-name',
       '  │  │    tcp nas.example.com:2049',
       '  │  │    (stable for 5s)',
-      '  │  │    at most 10min',
+      '  │  │    no limit at boot',
       '  │  └─ data',
       '  │       mount /srv/data (optional)',
-      '  │       1min, by 10min at the latest',
+      '  │       at most 1min',
       '  └─ corosync-config',
-      '       corosync-config valid (implicit)',
+      '       corosync.conf is valid (added by',
     ]);
     expect(columnsOfWords(text)).toBeUndefined();
   });
@@ -77,7 +77,7 @@ describe('on 40 columns', () => {
         '    wait san 3.1s',
         '-1 a1b2c313 1  2026-03-19 03:12, by',
         '               systemd',
-        '    late; longest wait san 2min',
+        '    not ready; longest wait san 2min',
         '',
       ].join('\n'),
     );

@@ -43,7 +43,7 @@ describe('the text report', () => {
 
   it('tells of a late one what was not there, what was last seen and what to look at', () => {
     expect(text(runs.lateBoot())).toMatchInlineSnapshot(`
-      "LATE after 2min 2s on alpha: a deadline passed
+      "LATE after 2min 2s on alpha: muster keeps waiting, with no limit at boot
         why:     san was not met within its timeout of 2min; last seen: 10.9.0.1:3260:
                  no answer within 2s
         to do:   - look at the storage server and the way to it:
@@ -58,11 +58,11 @@ describe('the text report', () => {
 
       Prerequisites: 1 of 4 met
         met           3ms  ring0  10.77.0.11: on ens3
-        late          30s  clock  not synchronised (optional)
+        missing       30s  clock  not synchronised (optional)
         unmet        2min  data   /srv/data: not mounted
                                   srv-data.mount is inactive and nothing starts it:
                                     systemctl start srv-data.mount
-        late         2min  san    10.9.0.1:3260: no answer within 2s
+        missing      2min  san    10.9.0.1:3260: no answer within 2s
 
       Services                        requested      active       ready
         corosync.service   skipped            -           -           -
@@ -158,7 +158,7 @@ describe('the text report', () => {
             100ms  pcsd.service  active, not ready yet
 
       Prerequisites: none of 1 checked
-        unseen          0  ring0  not checked
+        unchecked         0  ring0  not checked
 
       Services                      requested    active     ready
         corosync.service   skipped          -         -         -
@@ -291,7 +291,7 @@ describe('the text report', () => {
 
       Prerequisites: 1 of 4 met
         met           3ms  ring0  10.77.0.11: on ens3
-        late          30s  clock  not synchronised (optional)
+        missing       30s  clock  not synchronised (optional)
         unmet         30s  san    10.9.0.1:3260: connection refused
         unmet         30s  data   /srv/data: not mounted
 
@@ -330,7 +330,7 @@ describe('the text report', () => {
     const lines = text(many.events).split('\n');
     expect(lines.length).toBeLessThan(40);
     expect(lines).toContain('  met: 983 more (-v lists all)');
-    expect(lines.filter(line => line.startsWith('  unseen'))).toHaveLength(2);
+    expect(lines.filter(line => line.startsWith('  unchecked'))).toHaveLength(2);
     expect(text(many.events, { all: true })).toContain('unit0.service: active');
   });
 

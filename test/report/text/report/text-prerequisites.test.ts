@@ -17,7 +17,7 @@ test('a prerequisite gives a long name a line of its own, and what was seen all 
 
 test('what nobody looked at is not told as unmet, and not counted', () => {
   const held = renderText(reportOf(runs.heldBoot()), plain);
-  expect(held).toContain('\nPrerequisites: none of 1 checked\n  unseen          0  ring0  not checked\n');
+  expect(held).toContain('\nPrerequisites: none of 1 checked\n  unchecked         0  ring0  not checked\n');
   const [lane] = timelineOf(reportOf(runs.heldBoot())).prerequisites.lanes;
   expect([lane?.tone, lane?.note]).toEqual(['none', 'not checked']);
 });
