@@ -26,7 +26,7 @@ RemainAfterExit=yes
 ExecStart=/bin/sh -c 'until nc -z 127.0.0.1 3260; do sleep 0.5; done'
 `,
 };
-const units = ['srv-data.mount', 'corosync.service', 'pacemaker.service', 'pcsd.service'];
+const units = ['srv-data.mount', 'corosync.service', 'pacemaker.service'];
 
 buildDebianTree(defaultSuite);
 const began = performance.now();

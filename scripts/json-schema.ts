@@ -61,7 +61,7 @@ function listItem(all: readonly SchemaKind[]): JsonSchema {
   };
   return {
     if: { type: 'string' },
-    then: { pattern: unitPattern },
+    then: { type: 'string', pattern: unitPattern },
     else: { anyOf: [reference('prerequisite'), named] },
   };
 }

@@ -21,7 +21,7 @@ test('a boot that needs somebody is told on the console, with its steps', async 
     'to do: see why:',
     '    systemctl status corosync.service',
     '    journalctl -b -u corosync.service',
-    'to do: then:',
+    'then:',
     '    muster up',
   ]);
 });

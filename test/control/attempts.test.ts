@@ -19,21 +19,20 @@ test('a late run at boot says that it tries again by itself, and the next which 
   const first = await one.run('up');
   expect(first.code).toBe(124);
   expect(first.err).not.toContain('attempt');
-  expect(first.err).toMatch(/^<3>to do: muster\.service keeps trying by itself until it works$/m);
+  expect(first.err).toMatch(/^<3>san: muster\.service keeps trying by itself until it works$/m);
   expect(told.at(-1)).toMatch(/^STATUS=still waiting after 32s, no limit at boot: /);
   await one.world.host.clock.advance(1000);
   one.world.host.files.put('/proc/401/cmdline', { text: '/usr/local/sbin/muster\0up\0' });
   const second = await one.begin('up');
   await one.world.host.clock.advance(5000);
-  const [begun] = second.err.split('\n');
-  expect(begun).toMatch(/^<6>muster 0\.1\.0 on n1: .*; attempt 2, trying for 33s; last time late: san$/);
+  expect(second.err).toBe('');
   expect(told.at(-1)).toMatch(/^STATUS=waiting for san, 3\d+s, no limit at boot: /);
   expect((await one.run('status')).out).toMatch(
     /^in progress for 38s on n1 \(by systemd, pid 401\)\nWaiting 38s, no limit at boot: /,
   );
   await second.end();
-  const third = await one.run('up');
-  expect(third.err).toMatch(/^<6>.*; attempt 3, trying for 10min 33s; last time late: san$/m);
+  const third = await one.run('up', '--format', 'json');
+  expect(JSON.parse(third.out)).toMatchObject({ attempt: { number: 3, last: 'late: san' } });
 });
 
 test('a run by hand tries once, and counts for nothing', async () => {
@@ -49,5 +48,7 @@ test('a run that crashed counts as an attempt', async () => {
   const withoutOutcome = one.stores.text('/run/muster/state.json') ?? '';
   await first.end();
   one.stores.put('/run/muster/state.json', withoutOutcome);
-  expect((await one.run('up')).err).toMatch(/; attempt 2, trying for .*; last time killed$/m);
+  const { out, err } = await one.run('up', '--format', 'json');
+  expect(JSON.parse(out)).toMatchObject({ attempt: { number: 2, last: 'killed' } });
+  expect(err).toMatch(/; this boot has tried for 32s$/m);
 });

@@ -56,7 +56,7 @@ describe('unit', () => {
       await world.clock.advance(0);
       abort.abort();
       expect(told.map(({ status, reason }) => [status, reason])).toEqual([
-        ['unmet', 'store.service is starting (start)'],
+        ['unmet', 'store.service is starting'],
         ['unmet', 'store.service exited with an error (status 1), and systemd starts it again'],
       ]);
     },

@@ -79,7 +79,7 @@ prerequisites:
     "Wait for all of these; a run by hand gives up after 10min
       └─ data    mount /srv/data                                    no limit at boot
          └─ aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa
-            │    command /usr/bin/check 'word word word word word      at most 10min
+            │    command /usr/bin/check 'word word word word word   at most 10min
             │    word word word word word word word wor…
             │    (optional)
             └─ bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb

@@ -37,9 +37,9 @@ describe('a prerequisite that is met after three hours', () => {
         met       3h 1min  san              10.9.0.1:3260 is open
 
       Services                            requested          active           ready
-        corosync.service   ready     3h 1min 51.25s  3h 1min 51.55s  3h 1min 51.55s
+        corosync.service   ready     3h 1min 38.25s  3h 1min 38.55s  3h 1min 38.55s
           in the membership (1 node), quorate
-        pacemaker.service  ready     3h 1min 51.55s  3h 1min 51.55s  3h 1min 53.55s
+        pacemaker.service  ready     3h 1min 38.55s  3h 1min 38.55s  3h 1min 40.55s
           node n1 is online; DC is n1
         pcsd.service       ready, was up
           answers on /run/pcsd.socket
@@ -71,11 +71,11 @@ describe('a prerequisite that is met after three hours', () => {
 
   test('--run, the JSON and the older metrics stay with one run', async () => {
     const boot = await repaired();
-    expect(headOf((await boot.run('report', '--run', '20')).out)).toMatchInlineSnapshot(`
+    expect(headOf((await boot.run('report', '--run', '7')).out)).toMatchInlineSnapshot(`
       "READY after 1min 3s on n1: every service works
         why:     corosync.service, pacemaker.service, pcsd.service are up and work
         boot:    began 3h before this run; all of it: muster report
-        started: 2025-01-01 03:00:50 UTC, by systemd, exit code 0"
+        started: 2025-01-01 03:00:37 UTC, by systemd, exit code 0"
     `);
     const { durationMs, earlier } = await reportIn(boot);
     expect(durationMs).toBeLessThan(120_000);
@@ -238,7 +238,7 @@ test('a killed attempt loses no time', async () => {
   boot.stores.put('/run/muster/state.json', withoutOutcome);
   boot.world.host.network.set(san, 'open');
   await boot.run('up');
-  expect(flat((await boot.run('report')).out)).toMatch(/^READY after 3h 10min .* waited: 3h 10min for san: /);
+  expect(flat((await boot.run('report')).out)).toMatch(/^READY after 3h 50min .* waited: 3h 50min for san: /);
 });
 
 test('a start after the cluster has run is no part of a boot that never ended', async () => {

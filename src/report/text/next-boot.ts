@@ -33,7 +33,8 @@ export function addNextBoot(page: Page, nextBoot: NextBoot): void {
     page.remedy('  to do:   ', remedy);
   }
   if (unknown.length > 0) page.say('  unknown: ', shortList(unknown, 3, '; '));
-  if (nextBoot.outcome === 'starts') page.say('  unseen:  ', 'hardware, kernel, and the settings of your own services');
+  if (nextBoot.outcome === 'starts')
+    page.say('  note:    ', 'muster does not check hardware, kernel, and the settings of your own services');
 }
 
 function toneOfNextBoot(nextBoot: NextBoot): Tone {

@@ -94,7 +94,7 @@ describe('muster up on a node that crashed', () => {
     expect(lines).toEqual([]);
     const identity = () => ({ host: 'n1', bootId, trigger: 'boot' as const, pid: 401, version: '0.1.0' });
     await crashed({ system: { tellConsole, identity } }).run('up');
-    expect(lines.join('\n')).toMatch(/^muster: held: [^]*\nto do: then:\n +muster release\n/);
+    expect(lines.join('\n')).toMatch(/^muster: held: [^]*\nthen:\n +muster release\n/);
   });
 
   test('a stack that runs is nothing to judge', async () => {

@@ -66,7 +66,7 @@ describe('the journal lines', () => {
       <6>pcsd.service: start requested at 2min
       <6>pcsd.service: active at 2min 2s, started in 1.5s
       <6>pcsd.service: ready at 2min 2s: answers on /run/pcsd.socket
-      <3>late after 2min 2s: san was not met within its timeout of 2min; last seen: 10.9.0.1:3260: no answer within 2s
+      <3>not ready after 2min 2s: san was not met within its timeout of 2min; last seen: 10.9.0.1:3260: no answer within 2s
       <3>to do: look at the storage server and the way to it:
       <3>    nc -vz 10.9.0.1 3260
       <3>muster tries again by itself"
