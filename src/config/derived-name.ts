@@ -1,6 +1,5 @@
 /** Derives the name of a prerequisite that the file gives without one. */
 import { longestName } from './fields.ts';
-import { wordOf, type Fields, type Plain } from './plain.ts';
 
 /** Turns any text into a valid name, or into an empty text. It leaves room for a number after a duplicate. */
 export function asName(text: string): string {
@@ -14,22 +13,22 @@ export function nameOfUnit(unit: string): string {
 }
 
 /** Names a prerequisite after its kind and subject, so `mount: /srv/data` becomes `mount-srv-data`. */
-export function nameOfCondition(kind: string, value: Plain | undefined): string {
+export function nameOfCondition(kind: string, value: unknown): string {
   if (kind === 'unit' && typeof value === 'string') return nameOfUnit(value);
   const subject = asName(subjectOf(kind, value));
   return asName(`${kind}-${subject}`).replace(/-+$/, '');
 }
 
 /** Names a prerequisite after its first field, which must be the kind. */
-export function nameOfFields(fields: Fields): string {
+export function nameOfFields(fields: Readonly<Record<string, unknown>>): string {
   const [kind = 'unit', value] = Object.entries(fields)[0] ?? [];
   return nameOfCondition(kind, value);
 }
 
 /** Every user can read names. So a name has nothing that reports hide: no argument, and of a URL only the host. */
-function subjectOf(kind: string, value: Plain | undefined): string {
+function subjectOf(kind: string, value: unknown): string {
   const [first] = [value].flat();
-  const text = wordOf(first);
+  const text = typeof first === 'string' || typeof first === 'number' ? String(first) : '';
   if (kind === 'command') return /^(?:[\w./-]*\/)?([\w.-]+)$/.exec(text)?.[1] ?? '';
   if (kind === 'http') return text.includes('@') ? '' : (URL.parse(text)?.hostname ?? '');
   if (kind === 'device') return text.slice(text.lastIndexOf('/') + 1);

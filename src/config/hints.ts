@@ -19,7 +19,32 @@ export function general(hint: string | undefined): Advice {
   return { hint, isGeneral: true };
 }
 
-const noSleep = 'muster waits for things and not for a time, so name what the time was for';
+const noSleep =
+  'muster waits for things and not for a time, so name what the time was for, such as `{ device: /dev/mapper/NAME }`; `stable: 30s` there waits 30 s more';
+
+/** Keys of other tools that muster has no use for. Each hint applies only where the field in `beside` is allowed. */
+const needlessKeys: readonly { readonly keys: RegExp; readonly beside: string; readonly hint: string }[] = [
+  {
+    keys: /^(portal|portals|ip|host|port)$/,
+    beside: 'iscsi',
+    hint: "remove it, because muster uses the portals of iscsiadm's records; to wait for one portal, add an entry with `tcp`",
+  },
+  {
+    keys: /^(source|src|what|device|options|opts)$/,
+    beside: 'mount',
+    hint: 'remove it, because that belongs in /etc/fstab; muster only waits until the path is mounted',
+  },
+  {
+    keys: /^start$/,
+    beside: 'mount',
+    hint: 'to have muster mount it, name its unit in place of `mount`, such as `unit: srv-data.mount` for /srv/data',
+  },
+  {
+    keys: /^(insecure|allow-insecure|validate_certs|verify|skip_?[vV]erify)$/,
+    beside: 'ca',
+    hint: 'muster always verifies a certificate; name its file with `ca: FILE`, or check only the port with `tcp`',
+  },
+];
 
 /** Returns a hint for an entry under `prerequisites` that is not a mapping, and whose meaning muster cannot guess. */
 export function adviceForPrerequisite({ key: { source: key }, value }: Entry): Advice {
@@ -84,6 +109,8 @@ export function adviceForKey({ key, value }: Entry, map: Node, allowed: readonly
     return 'remove it, and name this one in `after` of the other';
   if (key.source === 'name' && allowed.includes('after'))
     return 'write the name before the other fields: `NAME: { … }`';
+  const needless = needlessKeys.find(({ keys, beside }) => keys.test(key.source) && allowed.includes(beside));
+  if (needless) return needless.hint;
   const requirement: Fields | undefined = requirementIn(plainWord(key.source), textOf(value));
   if (!requirement) return undefined;
   if (entryOf(map, 'required')) return 'remove it, because `required` says the same';
@@ -113,3 +140,6 @@ export function adviceForTop({ key: { source: key }, value }: Entry, prerequisit
   if (!Object.hasOwn(kinds, key)) return undefined;
   return `\`${key}\` is a kind; write it in a prerequisite, such as \`NAME: { ${key}: … }\` under \`prerequisites:\``;
 }
+
+export const adviceForTimeout =
+  'did you mean `deadline`? It ends the wait of a boot only for prerequisites with `required: false`';

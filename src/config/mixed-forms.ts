@@ -1,4 +1,5 @@
 /** Explains the YAML errors that arise if `prerequisites` is continued in another form than it began in. */
+import { redactFileText } from '../lib/redact.ts';
 import { printable } from '../lib/terminal-text.ts';
 import { completeUnitName } from '../systemd/unit-name.ts';
 import { nameOfCondition, nameOfUnit } from './derived-name.ts';
@@ -30,6 +31,8 @@ export function reportMixedForms(source: Source): boolean {
 }
 
 const isItem = ({ text }: Line): boolean => text.startsWith('- ');
+/** A password is no longer recognised once a hint has made a name of it. */
+const hasPassword = (text: string): boolean => redactFileText(text) !== text;
 const placeOf = ({ start, text }: Line) => span(start, start + text.length);
 const shown = (lines: readonly string[]): string => printable(lines.map(line => `\`${line}\``).join(' and '));
 
@@ -39,10 +42,11 @@ function reportClosedList(head: Line, [next]: readonly Line[], source: Source): 
 
   const units = inside.split(',').flatMap(unit => unit.replaceAll(/["' ]/g, '') || []);
   const asLine = (unit: string) => (isItem(next) ? `- ${unit}` : `${nameOfUnit(unit)}: ${completeUnitName(unit)}`);
+  const outline = 'remove the brackets, and put each unit on a line like those below';
   const lead = 'remove the brackets with their content, and add under `prerequisites:`';
   source.report(placeOf(head), 'yaml-syntax', 'a list in brackets cannot continue in the lines below it', {
-    hint: `${lead} ${shown(units.map(asLine))}`,
-    outline: 'remove the brackets, and put each unit on a line like those below',
+    hint: hasPassword(inside) ? outline : `${lead} ${shown(units.map(asLine))}`,
+    outline,
   });
   return true;
 }
@@ -87,8 +91,10 @@ function reportOtherForm(below: readonly Line[], source: Source): boolean {
         isGeneral: true,
       });
     } else {
-      const hint = `write this line as ${shown([withName(line.text.slice(2).trim())])}`;
+      const item = line.text.slice(2).trim();
       const outline = 'write `NAME: { … }` in place of `- …`';
+      const hint =
+        hasPassword(item) || /^\w+:\/\//.test(item) ? outline : `write this line as ${shown([withName(item)])}`;
       source.report(placeOf(line), 'yaml-syntax', 'a list item cannot stand among entries with names', {
         hint,
         outline,

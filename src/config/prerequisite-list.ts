@@ -5,7 +5,7 @@ import { completeUnitName, isUnitName } from '../systemd/unit-name.ts';
 import { nameOfCondition, nameOfUnit, uniqueNames } from './derived-name.ts';
 import { entryAt, fieldNames, hasSuffix, mapAt, withUnitKind } from './habits.ts';
 import { plainOf } from './plain.ts';
-import type { KindTable } from './read-entries.ts';
+import type { KindTable } from './kind-table.ts';
 import type { Source } from './source-text.ts';
 import { entriesOf, textOf, type Entry, type Node } from './yaml.ts';
 

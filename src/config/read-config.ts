@@ -9,11 +9,12 @@ import { checkAll, type Merged } from './checks.ts';
 import type { Config, Prerequisite, Rejoin, Stack } from './config.ts';
 import type { Advice, Diagnostic } from './diagnostic.ts';
 import { defaults, topFields, withDefaults, type TopFields } from './fields.ts';
-import { adviceForTop, general } from './hints.ts';
+import { adviceForTimeout, adviceForTop, general } from './hints.ts';
+import type { KindTable } from './kind-table.ts';
 import { meantBy } from './other-words.ts';
 import { oneLineOf, plainOf } from './plain.ts';
 import type { ListContext } from './prerequisite-list.ts';
-import { defaultService, readPrerequisites, readServices, surroundingOf, type KindTable } from './read-entries.ts';
+import { defaultService, readPrerequisites, readServices, surroundingOf } from './read-entries.ts';
 import { rewriteTopKey } from './rewrite/hint.ts';
 import { foreignComments, Source, startOfFile, type SourceText } from './source-text.ts';
 import { validate } from './validate.ts';
@@ -129,6 +130,7 @@ function readFile(context: ListContext, isMain: boolean): FilePart | null {
 }
 
 function adviceForUnknown(entry: Entry, root: Node, kinds: KindTable): Advice {
+  if (entry.key.source === 'timeout' && !entryOf(root, 'deadline')) return general(adviceForTimeout);
   const unused = Object.keys(topFields.shape).filter(key => !entryOf(root, key));
   const misspelt = nearest(entry.key.source, unused);
   // Under `service`, goss lists what must be running, and not what to start.

@@ -3,13 +3,13 @@
  * to the user and returns null for it.
  */
 import { isMap, isScalar, isSeq } from 'yaml';
-import type { Kind } from '../kinds/condition.ts';
 import { leavesOf, type ConditionSpec } from '../kinds/spec.ts';
 import { quote } from '../lib/terminal-text.ts';
 import { completeUnitName, isUnitName, unitType } from '../systemd/unit-name.ts';
 import type { Prerequisite, Service } from './config.ts';
 import type { Advice } from './diagnostic.ts';
 import * as fields from './fields.ts';
+import type { KindTable, TableKind } from './kind-table.ts';
 import { asList } from './habits.ts';
 import { adviceForKind, adviceForPrerequisite, adviceForServices, general } from './hints.ts';
 import { meantBy } from './other-words.ts';
@@ -21,13 +21,6 @@ import { Source, type SourceSpan } from './source-text.ts';
 import { didYouMean, reportUnknownKey, validate } from './validate.ts';
 import { entriesOf, entryOf, follow, isNothing, nameOf, parseYaml, placeOf, textOf } from './yaml.ts';
 import type { Entry, MapNode, Node } from './yaml.ts';
-
-/**
- * The kinds of prerequisite by their key in muster.yaml, such as `tcp` or `mount`. Each has only the properties that
- * parsing needs.
- */
-export type KindTable = Readonly<Record<string, TableKind>>;
-type TableKind = Pick<Kind<unknown>, 'key' | 'polled' | 'schema' | 'parts' | 'onlyReady' | 'conceal'>;
 
 /**
  * The name of a prerequisite or unit, with the file and position where it is written. Checks that run after the files

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import * as z from 'zod/mini';
 import { readConfig } from '../../src/config/read-config.ts';
-import type { KindTable } from '../../src/config/read-entries.ts';
+import type { KindTable } from '../../src/config/kind-table.ts';
 import { duration } from '../../src/lib/schema.ts';
 
 const kinds: KindTable = {

@@ -1,6 +1,7 @@
 /** Words the hint that shows a refused part of the file in muster's form. It shows only what muster would accept. */
 import { isDeepStrictEqual } from 'node:util';
 import { isSeq } from 'yaml';
+import { redactFileText } from '../../lib/redact.ts';
 import { printable } from '../../lib/terminal-text.ts';
 import { nameOfFields, uniqueNames } from '../derived-name.ts';
 import type { Advice } from '../diagnostic.ts';
@@ -28,13 +29,21 @@ function rewrite(
   guess: (typed: Plain, remarks: Remarks) => Meant[],
 ): Rewritten | undefined {
   const typed = plainOf(node);
-  // Any header may be a secret, so no hint repeats one.
-  if (typed === undefined || /headers?":/i.test(JSON.stringify(typed))) return undefined;
+  if (typed === undefined || mayBeSecret(typed)) return undefined;
 
   const remarks: Remarks = new Set();
   const meant = guess(typed, remarks);
-  const isUsable = (one: Meant): one is Valid => one.fields !== undefined && isValid(one.fields);
+  const isUsable = (one: Meant): one is Valid =>
+    one.fields !== undefined && !mayBeSecret(one.fields) && isValid(one.fields);
   return meant.length > 0 && meant.every(isUsable) ? { meant, remarks } : undefined;
+}
+
+/** Any header may be a secret. A password is no longer recognised once a hint has quoted it or made a name of it. */
+function mayBeSecret(value: Plain): boolean {
+  if (typeof value === 'string') return redactFileText(value) !== value;
+  if (Array.isArray(value)) return value.some(mayBeSecret);
+  if (!isFields(value)) return false;
+  return Object.entries(value).some(([key, inner]) => /headers?$/i.test(key) || mayBeSecret(key) || mayBeSecret(inner));
 }
 
 /** Returns the hint for an entry with a name, or for a list item without one. */

@@ -80,6 +80,8 @@ function withoutStates(fields: Fields, remarks: Remarks): Fields {
   const pairs = Object.entries(fields).flatMap(([key, value]): Pair[] => {
     const word = plainWord(key);
     if (counting.test(word)) remarks.add(`\`${key}\` is not needed, because muster checks until it is met`);
+    if (word === 'state' && value === 'started' && !('port' in fields))
+      remarks.add('muster only waits for a unit, unless you add `start: true`');
     if (counting.test(word) || /^(become|register|changedwhen)$/.test(word)) return [];
     return Object.entries(requirementIn(word, value) ?? stateIn(word, value) ?? { [key]: value });
   });

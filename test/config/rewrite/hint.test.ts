@@ -134,3 +134,25 @@ test.each([
   expect(diagnostics).toMatchObject([{ hint }]);
   expect(JSON.stringify(diagnostics)).not.toContain('zqx');
 });
+
+test.each([
+  'a: { command: PGPASSWORD="hunter2" psql -c x }',
+  'a:\n  shell: tool --password "hunter2" | grep ok',
+  'a: a.service\n- https://user:hunter2@nas/health',
+  'a: { http: "http://nas/", heders: { Key: hunter2 }, retries: 3 }',
+])('no hint makes a password unrecognisable: %j', typed => {
+  const { diagnostics = [] } = read(under(typed));
+  expect(diagnostics).not.toEqual([]);
+  expect(diagnostics.map(({ hint }) => hint).join()).not.toContain('hunter2');
+});
+
+test.each([
+  ['- { name: a, service: iscsid, state: started }', 'add `start: true`'],
+  ['a: { iscsi: any, portal: "10.9.0.1:3260" }', 'add an entry with `tcp`'],
+  ['a: { mount: /a, source: "nas:/a" }', 'belongs in /etc/fstab'],
+  ['a: { mount: /a, start: true }', '`unit: srv-data.mount`'],
+  ['a: { http: "https://bmc/", insecure: true }', '`ca: FILE`'],
+  ['- sleep: 30', '`stable: 30s`'],
+])('the hint for %j says how to keep the meaning', (typed, words) => {
+  expect(read(under(typed)).diagnostics?.[0]?.hint).toContain(words);
+});
