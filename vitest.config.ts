@@ -13,6 +13,8 @@ const needTheMachine = ['test/tiers/full/packages.test.ts', 'test/tiers/full/sam
 /** `npm test` may take 15 minutes on two cores, and has no time for these files. */
 const notInQuickSet = [
   'test/tiers/node/{events,finding-sites,findings,init-sites,run-findings,signals,told-at-boot}.test.ts',
+  'test/tiers/node/{bus,site-needs,stop-order}.test.ts',
+  'test/tiers/lab/{crash-record,diagnosis,resource-unit}.test.ts',
   'test/tiers/lab/{beside-enable-site,cluster-view,late-journal,more-services,obstacles,pause,qdevice}.test.ts',
   'test/tiers/lab/{recover,recover-fenced,same-at-boot,stopped-resources}.test.ts',
 ];
