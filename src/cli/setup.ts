@@ -13,7 +13,7 @@ import { UserError } from '../messages/catalogue.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import type { Ports } from '../ports.ts';
 import { isAlarming, type NextBoot } from '../outlook/next-boot.ts';
-import { renderNextBoot } from '../report/text/next-boot.ts';
+import { renderNextBoot, warningAfterInstall } from '../report/text/next-boot.ts';
 import { hasDropIns, refreshDropIns } from '../setup/drop-ins.ts';
 import { example, manPages, schemas } from '../setup/embedded.ts';
 import { gather } from '../setup/init/evidence.ts';
@@ -99,11 +99,7 @@ function printNextBoot(call: Call, nextBoot: NextBoot): void {
   if (nextBoot.outcome === 'starts' || nextBoot.outcome === 'unknown')
     call.say('from the next boot on, muster starts the cluster; after that boot, see: muster report');
   call.console.err(renderNextBoot(nextBoot, call.errStyle));
-  // The exit status is 0 all the same, so the last line must leave no doubt.
-  if (isAlarming(nextBoot))
-    call.console.err(
-      'WARNING: muster is installed, but the next boot would NOT start the cluster.\nFix the above before you reboot; to check: muster plan --strict\n',
-    );
+  call.console.err(warningAfterInstall(nextBoot));
 }
 
 /** Makes the cluster start at boot as it did before `muster install`. Starts and stops nothing. */

@@ -28,6 +28,7 @@ import { look } from '../checks/node-facts.ts';
 import { UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
 import { continuesBoot } from '../report/boot-so-far.ts';
+import { describeWait } from '../report/phrases/waited.ts';
 import { renderJson } from '../report/report.ts';
 import { renderText, type TextOptions } from '../report/text/report.ts';
 import { toReport } from '../report/to-report.ts';
@@ -118,6 +119,7 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
     config,
     ports,
     examiner: { diagnose, findObstacles, ...(call.bus === 'system' && { findEvidence }) },
+    describeWait,
     identity,
     dryRun,
     lastOwnStop: lastStopBy(stateAtBoot, call),

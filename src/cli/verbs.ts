@@ -60,7 +60,7 @@ export const verbs = [
     description: 'Wait for the prerequisites, start the services in order and check that each one works.',
     options: [
       option('--dry-run', 'wait as usual, but start nothing; needs no root'),
-      option('--without <name...>', 'do not wait for these prerequisites; a success then counts as degraded'),
+      option('--without <name...>', 'do not wait for these prerequisites; the node then counts as partly ready'),
       option('--recover', 'also restart active services that do not work; asks first'),
       option('-y, --yes', 'do not ask before --recover restarts anything'),
     ],
@@ -169,7 +169,7 @@ export const verbs = [
   {
     name: 'skip',
     group: dailyWork,
-    description: 'Stop waiting for these prerequisites in the current run. It then ends as degraded, if it succeeds.',
+    description: 'Stop waiting for these prerequisites in the current run. The node then counts as partly ready.',
     argument: { form: '<name...>', description: 'prerequisites that the run waits for' },
     options: [],
     examples: { 'muster skip nas': 'start although the NAS is down' },

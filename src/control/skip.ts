@@ -134,6 +134,8 @@ function settledText({ name, state }: ReportedPrerequisite): string {
 
 export function describeRun({ outcome, reason, prerequisites }: Report): string {
   if (outcome !== null) return `the run has ended ${outcome}: ${reason}`;
-  const best = prerequisites.some(({ state }) => state === 'skipped') ? ', and a success will count as degraded' : '';
+  const best = prerequisites.some(({ state }) => state === 'skipped')
+    ? ', and the node will count as partly ready'
+    : '';
   return `the run continues${best}; now: ${reason || 'preparing'}`;
 }

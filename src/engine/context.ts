@@ -13,6 +13,7 @@ import type { Clock, Ports } from '../ports.ts';
 import { isSameState } from '../systemd/properties.ts';
 import { isUp, type Systemd, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
 import type { EventSink, Identity, RunEventBody, StopCause } from './event.ts';
+import type { RunState } from './state.ts';
 import type { RejoinGuard } from './guard.ts';
 import type { Probes } from './probes.ts';
 
@@ -25,6 +26,8 @@ export interface RunSettings {
   config: Config;
   readonly ports: Ports;
   readonly examiner: Examiner;
+  /** Returns the text that tells the other nodes how long this boot has waited, if it took several runs. */
+  readonly describeWait?: (state: RunState) => string | undefined;
   readonly identity: Identity;
   readonly dryRun: boolean;
   /**

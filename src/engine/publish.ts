@@ -8,11 +8,8 @@ import { scope, timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isoTime } from '../lib/iso-time.ts';
 import type { CommandResult, Ports } from '../ports.ts';
-import { bootOf } from '../report/boot-so-far.ts';
-import { longestWaitWords } from '../report/phrases/boot.ts';
-import { toReport } from '../report/to-report.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { warn, type RunContext } from './context.ts';
+import { warn, type RunContext, type RunSettings } from './context.ts';
 import type { Outcome, RunEvent } from './event.ts';
 import { apply, initialState } from './state.ts';
 
@@ -29,13 +26,15 @@ type Published = Outcome | 'starting';
 
 export class Publisher {
   readonly #ports: Ports;
+  readonly #describeWait: RunSettings['describeWait'];
   readonly #finished: AbortSignal;
   #state = initialState;
   #starting: AbortController | undefined;
   #writing: Promise<unknown> | undefined;
 
-  constructor(ports: Ports, finished: AbortSignal) {
+  constructor({ ports, describeWait }: Pick<RunSettings, 'ports' | 'describeWait'>, finished: AbortSignal) {
     this.#ports = ports;
+    this.#describeWait = describeWait;
     this.#finished = finished;
   }
 
@@ -87,14 +86,6 @@ export class Publisher {
     return reason === timedOut ? "pacemaker's attribute daemon did not accept them within 5s" : reason;
   }
 
-  /** The attribute leaves out the reason of the wait, which may quote a log. */
-  #waited(): Readonly<Record<string, string>> {
-    const report = toReport(this.#state);
-    const boot = report?.earlier ? bootOf(report) : undefined;
-    const longest = longestWaitWords(boot);
-    return boot?.endedBy && longest ? { [attributes.waited]: `${longest}, until ${boot.endedBy}` } : {};
-  }
-
   /** Writes the attributes, and resolves with the first command that failed. */
   async #write(outcome: Published, signal: AbortSignal): Promise<CommandResult | undefined> {
     const unmet = this.#state.prerequisites.rows().filter(({ status }) => status !== 'met');
@@ -102,13 +93,14 @@ export class Publisher {
     // prerequisite may depend on a cluster resource, which location rules might keep off a degraded node.
     const lacksOwn = unmet.some(({ planned }) => planned.requiredBy.length === 0);
     const failed = this.#state.services.rows().some(({ status }) => status === 'failed');
+    const waited = outcome === 'starting' ? undefined : this.#describeWait?.(this.#state);
     const values = {
       // Location rules use the degraded attribute to keep resources off this node, so it is written first.
       [attributes.degraded]: lacksOwn || (outcome === 'degraded' && (failed || unmet.length === 0)) ? '1' : '0',
       [attributes.unmet]: unmet.map(({ planned }) => planned.name).join(','),
       [attributes.outcome]: outcome,
       [attributes.time]: isoTime(this.#ports.clock.wallTime().getTime()),
-      ...(outcome !== 'starting' && this.#waited()),
+      ...(waited !== undefined && { [attributes.waited]: waited }),
     };
 
     for (const [name, value] of Object.entries(values)) {

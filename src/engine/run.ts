@@ -64,8 +64,7 @@ export type RunResult = Ending & { readonly exitCode: number };
  */
 export async function run(request: RunRequest): Promise<RunResult> {
   const finished = new AbortController();
-  const publisher =
-    request.config.publish && !request.dryRun ? new Publisher(request.ports, finished.signal) : undefined;
+  const publisher = request.config.publish && !request.dryRun ? new Publisher(request, finished.signal) : undefined;
   const context = begin({ ...request, sinks: [...request.sinks, event => publisher?.hear(event)] }, finished.signal);
   const inquiry = new Inquiry(context);
 

@@ -111,22 +111,28 @@ export class Journal {
 
     switch (event.type) {
       case 'prerequisite-watched':
-        return this.#tell(this.#earlier ? [] : lines);
+        if (!this.#earlier) this.#tell(lines);
+        break;
       case 'prerequisite-observed':
-        return this.#followUnmet(row);
+        this.#followUnmet(row);
+        break;
       case 'prerequisite-met':
         this.#delayed.cancel(`unmet ${name}`, `advice ${name}`);
-        return this.#tell(this.#reasons.has(name) ? lines : []);
+        if (this.#reasons.has(name)) this.#tell(lines);
+        break;
       case 'prerequisite-lost':
         this.#reasons.set(name, { reason: event.reason, count: reasonsAtOnce, at: event.at });
         this.#adviseLater(row);
-        return this.#tell(lines.map(({ level, text }) => ({ level, text })));
+        this.#tell(lines.map(({ level, text }) => ({ level, text })));
+        break;
       case 'prerequisite-broken':
       case 'prerequisite-late':
-        return this.#giveUp(row, lines);
+        this.#giveUp(row, lines);
+        break;
       case 'prerequisite-skipped':
         this.#delayed.cancel(`unmet ${name}`, `advice ${name}`);
-        return event.by === undefined ? this.#keep(lines) : this.#tell(lines);
+        if (event.by === undefined) this.#keep(lines);
+        else this.#tell(lines);
     }
   }
 
@@ -201,7 +207,10 @@ export class Journal {
 
   /** Logs the latest progress of a subject only once that has taken long. */
   #follow(subject: string, lines: readonly Line[]): void {
-    if (this.#slow.has(subject)) return this.#tell(lines);
+    if (this.#slow.has(subject)) {
+      this.#tell(lines);
+      return;
+    }
     this.#delayed.set(subject, quickService, () => {
       this.#slow.add(subject);
       this.#tell(lines);
@@ -214,32 +223,33 @@ export class Journal {
   }
 
   #ofRun(event: Exclude<RunEvent, PrerequisiteEvent | ServiceEvent>, lines: readonly Line[]): void {
-    switch (event.type) {
-      case 'run-started':
-        return this.#tell(this.#earlier ? [] : lines);
-      case 'finding': {
-        const { code, message, severity } = event.finding;
-        if (this.#earlier?.findings.some(one => one.code === code && one.message === message)) return;
-        return severity === 'note' ? this.#keep(lines) : this.#tell(lines);
-      }
-      case 'cluster-observed': {
-        const { quorate, standby, maintenance } = event.cluster;
-        // A node lacks quorum for a moment in most boots, and the lines of the services name the quorum and the DC.
-        if (quorate === false || standby || maintenance) return this.#follow('the cluster', lines);
-        return this.#conclude('the cluster', this.#slow.has('the cluster') ? lines : []);
-      }
-      case 'diagnosis':
-        return this.#tell(this.#earlier?.diagnosis?.reason === event.diagnosis.reason ? [] : lines);
-      case 'run-ended':
-        return this.#end(event, lines);
-      default:
-        return this.#tell(lines);
-    }
+    if (this.#isOld(event)) return;
+    if (event.type === 'finding' && event.finding.severity === 'note') this.#keep(lines);
+    else if (event.type === 'cluster-observed') this.#ofCluster(event, lines);
+    else if (event.type === 'run-ended') this.#end(event, lines);
+    else this.#tell(lines);
+  }
+
+  /** True if the attempt before has logged the same. */
+  #isOld(event: RunEvent): boolean {
+    const earlier = this.#earlier;
+    if (!earlier) return false;
+    if (event.type === 'diagnosis') return earlier.diagnosis?.reason === event.diagnosis.reason;
+    if (event.type !== 'finding') return event.type === 'run-started';
+    return earlier.findings.some(
+      ({ code, message }) => code === event.finding.code && message === event.finding.message,
+    );
+  }
+
+  /** A node lacks quorum for a moment in most boots, and the lines of the services name the quorum and the DC. */
+  #ofCluster({ cluster }: EventOf<'cluster-observed'>, lines: readonly Line[]): void {
+    if (cluster.quorate === false || cluster.standby || cluster.maintenance) this.#follow('the cluster', lines);
+    else this.#conclude('the cluster', this.#slow.has('the cluster') ? lines : []);
   }
 
   #end(event: EventOf<'run-ended'>, lines: readonly Line[]): void {
     const goesOn = event.exitCode === restartStatus && this.#state.run?.trigger === 'boot';
-    if (goesOn) this.#tell(this.#reminder(event));
+    if (goesOn) this.#handOver(event);
     else {
       this.#delayed.doNow('the cluster');
       this.#tell([...(event.outcome === 'ready' ? [] : this.#ifItEnds), ...lines]);
@@ -247,11 +257,23 @@ export class Journal {
     this.close();
   }
 
+  /** Logs all that is still delayed, because the next attempt takes this one's report as told. */
+  #handOver(event: EventOf<'run-ended'>): void {
+    const unmet = this.#state.prerequisites.rows().filter(({ status }) => status !== 'met' && status !== 'skipped');
+    for (const { planned } of unmet) {
+      this.#tellReason(planned.name);
+      this.#advise(planned.name, 'info');
+    }
+
+    const missing = unmet.filter(
+      ({ planned, status }) => planned.required && (status === 'late' || status === 'broken'),
+    );
+    const subject = missing.length === 1 ? missing[0]?.planned.name : '';
+    this.#tell([...this.#reminder(event, missing), ...this.#newSteps('error', event.advice, subject)]);
+  }
+
   /** Says that the wait goes on, ever more rarely. */
-  #reminder({ at, reason, advice }: EventOf<'run-ended'>): Line[] {
-    const missing = this.#state.prerequisites
-      .rows()
-      .filter(({ planned, status }) => planned.required && (status === 'late' || status === 'broken'));
+  #reminder({ at, reason }: EventOf<'run-ended'>, missing: readonly PrerequisiteState[]): Line[] {
     const facts = missing.map(row => `${row.planned.name} (${lastSeen(row)})`);
     const elapsed = at - beginOf(this.#state);
     const doublings = (time: Milliseconds) => Math.floor(Math.log2(Math.max(time / firstReminder, 0.5)));
@@ -260,9 +282,7 @@ export class Journal {
     if (!isDue && !isNews) return [];
 
     const what = facts.length > 0 ? `, with ${noLimit}, for ${shortList(facts, mostNamed, '; ')}` : `: ${reason}`;
-    const subject = missing.length === 1 ? missing[0]?.planned.name : '';
-    const text = `still waiting after ${formatDuration(elapsed)}${what}`;
-    return [{ level: 'error', text }, ...this.#newSteps('error', advice, subject)];
+    return [{ level: 'error', text: `still waiting after ${formatDuration(elapsed)}${what}` }];
   }
 
   #keep(lines: readonly Line[]): void {

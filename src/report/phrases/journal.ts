@@ -387,6 +387,12 @@ function gatePassedWords(state: RunState): string {
   const all = state.prerequisites.rows();
   const rows = all.filter(isAtTheGate);
   if (rows.length === 0) return `nothing to wait for${all.length === 0 ? '' : ' before corosync'}`;
+  // A later attempt does not know when the others were met, so it cannot name the last one.
+  if (state.run?.attempt) {
+    const missing = rows.flatMap(({ status, planned }) => (status === 'met' ? [] : planned.name));
+    const without = prefixed('; continued without ', joinNames(missing, mostNamed));
+    return `the wait has ended after ${formatDuration(state.at - beginOf(state))}${without}`;
+  }
 
   const settled = rows.map(({ planned: { name, required }, status, since }) => ({
     name,

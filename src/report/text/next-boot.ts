@@ -41,3 +41,9 @@ function toneOfNextBoot(nextBoot: NextBoot): Tone {
   if (nextBoot.outcome === 'starts') return 'good';
   return isAlarming(nextBoot) ? 'bad' : 'doubtful';
 }
+
+/** `muster install` exits with 0 even if the node would stay down, so its last lines must leave no doubt. */
+export function warningAfterInstall(nextBoot: NextBoot): string {
+  if (!isAlarming(nextBoot)) return '';
+  return 'WARNING: muster is installed, but the next boot would NOT start the cluster.\nFix the above before you reboot; to check: muster plan --strict\n';
+}

@@ -59,7 +59,7 @@ describe('muster skip', () => {
     expect(skipped).toEqual({
       code: 0,
       out: `skipped data, although it is required; corosync and pacemaker will start without it, and whatever needs it may fail on this node
-the run continues, and a success will count as degraded; now: waiting for san (optional): /srv/san does not exist
+the run continues, and the node will count as partly ready; now: waiting for san (optional): /srv/san does not exist
 `,
       err: '',
     });

@@ -62,6 +62,11 @@ describe('advice', () => {
     expect((await run.end()).err.match(/<\d> +systemctl daemon-reload$/gm)).toHaveLength(1);
   });
 
+  test('is not lost if an attempt ends before the wait is long', async () => {
+    const { err } = await booting(withSan('  store: { unit: mystroe.service }\n')).run('up');
+    expect(err).toMatch(/^<6>san: not met: .*\n<6>san: the host answers/m);
+  });
+
   test('comes at once if waiting cannot help', async () => {
     const one = booting('version: 1\nprerequisites: { store: { unit: mystroe.service } }\n');
     const { err } = await one.run('up');
@@ -90,7 +95,7 @@ describe('the journal of a boot that is stuck for three hours', () => {
       <3>still waiting after 30min 3s, with no limit at boot, for san (10.9.0.1:3260: connection refused)
       <3>still waiting after 1h 20min, with no limit at boot, for san (10.9.0.1:3260: connection refused)
       <6>san: met after 2h 55min: 10.9.0.1:3260 is open
-      <6>all prerequisites met after 2h 55min, san last
+      <6>the wait has ended after 2h 55min
       <6>corosync.service: ready at 2h 55min: in the membership (1 node), quorate
       <6>pacemaker.service: ready at 2h 55min: node n1 is online; DC is n1
       <6>ready after 2h 55min: corosync.service, pacemaker.service, pcsd.service are up and work"

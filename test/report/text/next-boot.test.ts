@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { NextBoot } from '../../../src/outlook/next-boot.ts';
-import { renderNextBoot } from '../../../src/report/text/next-boot.ts';
+import { renderNextBoot, warningAfterInstall } from '../../../src/report/text/next-boot.ts';
 
 const text = (nextBoot: NextBoot): string => renderNextBoot(nextBoot, { columns: 100, colour: false, utf8: true });
 const reason = {
@@ -20,4 +20,14 @@ test.each([
 test('an answer that muster cannot give ends with the way to find it out', () => {
   const shown = text({ outcome: 'unknown', summary: 'this node may start', reasons: [], unknown: ['ring: unmanaged'] });
   expect(shown).toMatch(/unknown: ring: unmanaged\n {2}to do: .*watch the next reboot[^]*muster report/);
+});
+
+test.each([
+  ['waits', true],
+  ['stays-down', true],
+  ['unknown', false],
+  ['starts', false],
+] as const)('an installation on a node that %s ends with a warning: %s', (outcome, isWarned) => {
+  const warning = warningAfterInstall({ outcome, summary: 'this node', reasons: [reason], unknown: [] });
+  expect(warning.includes('would NOT start the cluster')).toBe(isWarned);
 });

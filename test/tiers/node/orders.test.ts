@@ -74,7 +74,7 @@ describe('orders to a run that waits', () => {
     const skipped = await node.muster(['skip', 'san']);
     expect(skipped).toMatchObject({ exitCode: 0 });
     expect(skipped.stdout).toMatch(
-      /^skipped san, although it is required; .*\nthe run continues, and a success will count as degraded; now: /,
+      /^skipped san, although it is required; .*\nthe run continues, and the node will count as partly ready; now: /,
     );
     expect(performance.now() - begun).toBeLessThan(10_000);
     const late = await node.muster(['skip', 'go']);
