@@ -12,11 +12,11 @@ const needTheMachine = ['test/tiers/full/packages.test.ts', 'test/tiers/full/sam
 
 /** `npm test` may take 15 minutes on two cores, and has no time for these files. */
 const notInQuickSet = [
-  'test/tiers/node/{events,finding-sites,findings,init-sites,run-findings,signals,told-at-boot}.test.ts',
-  'test/tiers/node/{bus,site-needs,stop-order}.test.ts',
-  'test/tiers/lab/{crash-record,diagnosis,resource-unit}.test.ts',
-  'test/tiers/lab/{beside-enable-site,cluster-view,late-journal,more-services,obstacles,pause,qdevice}.test.ts',
-  'test/tiers/lab/{recover,recover-fenced,same-at-boot,stopped-resources}.test.ts',
+  'test/tiers/node/{bus,events,finding-sites,findings,flapping-link,init-sites,network-kinds}.test.ts',
+  'test/tiers/node/{orders,run-findings,signals,site-needs,stop-order,told-at-boot}.test.ts',
+  'test/tiers/lab/{beside-enable-site,cluster-view,crash-record,diagnosis,down,faults,late-journal}.test.ts',
+  'test/tiers/lab/{more-services,obstacles,pause,qdevice,recover,recover-fenced,resource-unit}.test.ts',
+  'test/tiers/lab/{same-at-boot,sandbox,share,stopped-resources}.test.ts',
 ];
 const leftOut = isFull ? [] : notInQuickSet;
 

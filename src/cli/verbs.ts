@@ -60,7 +60,7 @@ export const verbs = [
     description: 'Wait for the prerequisites, start the services in order and check that each one works.',
     options: [
       option('--dry-run', 'wait as usual, but start nothing; needs no root'),
-      option('--without <name...>', 'do not wait for these prerequisites; the node then counts as partly ready'),
+      option('--without <name...>', 'do not wait for these prerequisites; the node is then partly ready'),
       option('--recover', 'also restart active services that do not work; asks first'),
       option('-y, --yes', 'do not ask before --recover restarts anything'),
     ],
