@@ -103,6 +103,12 @@ describe('the journal of a boot that is stuck for three hours', () => {
     expect(lines.length + attempts * linesOfSystemd).toBeLessThanOrEqual(60);
   });
 
+  test('has an attempt every ten minutes with `start: true`, because each repeats a refused start', async () => {
+    const one = booting(withSan('  store: { unit: mystroe.service, start: true, required: false }\n'));
+    const { attempts } = await bootWithSanAfter(55 * minute, one);
+    expect(attempts).toBe(6);
+  });
+
   test('stays short if the reason changes all the time', async () => {
     const one = booting(withSan());
     const { clock, network } = one.world.host;
