@@ -1,14 +1,15 @@
 /** What the watcher leaves behind when muster ends in order. */
 import { describe, expect, test } from 'vitest';
-import { fallbackNote, waitingTarget } from '../../../src/gate/units.ts';
+import { fallbackNote, gateUnit, waitingTarget } from '../../../src/gate/units.ts';
 import { pacemaker } from '../../../src/cluster/units.ts';
-import type { Machine } from './support/machine.ts';
+import type { Machine, Properties } from './support/machine.ts';
 import {
   clusterRuns,
   daemonLines,
   daemons,
   idleNode,
   inactive,
+  list,
   listPath,
   loginMessage,
   musterEnds,
@@ -32,6 +33,32 @@ test('it outlasts the stop and start with which `muster up` takes over', () => {
   musterEnds(node);
   node.at(2, () => musterRuns(node, 2));
   expect(node.run('watch', { seconds: 4 })).toMatchObject({ status: 'still runs', orders: [] });
+});
+
+describe('while the gate takes long to end', () => {
+  /** The jobs of the daemons are still queued until second 6. */
+  function endingGate(daemonsThen: Properties): Machine {
+    const node = waitingNode('app.service needs');
+    node.set(wantedTarget, inactive);
+    node.set(gateUnit, { ActiveState: 'deactivating', JobType: 'stop' });
+    node.at(6, () => {
+      for (const unit of [gateUnit, 'app.service']) node.set(unit, inactive);
+      for (const unit of daemons) node.set(unit, daemonsThen);
+    });
+    return node;
+  }
+
+  test('it requests no unit if the gate parks the jobs, because that would start the stopped cluster', () => {
+    const node = endingGate(inactive);
+    expect(node.run('watch')).toMatchObject({ status: 0, started: [] });
+    expect(node.lines(listPath)).toContain('app.service needs queued');
+  });
+
+  test('it requests the parked units if the gate lets the jobs run', () => {
+    const node = endingGate({ ActiveState: 'activating', ...queued });
+    list(node, [...daemonLines, 'app.service needs']);
+    expect(node.run('watch')).toMatchObject({ status: 0, started: ['app.service'] });
+  });
 });
 
 describe('without the cluster', () => {
