@@ -3,10 +3,10 @@
  * such as an iSCSI login.
  */
 import type { Action, UnitToStart } from '../kinds/condition.ts';
-import { ignoreAbort, scope, untilAborted } from '../lib/async.ts';
+import { ignoreAbort, scope, untilAborted, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { restartIsDue, SystemdError, type Job, type JobEnd, type UnitState } from '../systemd/systemd.ts';
-import { isBoot, Stopped, unitsOf, type RunContext } from './context.ts';
+import { isBoot, isRestarted, Stopped, unitsOf, type RunContext } from './context.ts';
 import { hasStopped, judgeJobEnd, judgeRefusal, requestStart, stopInTheWay } from './job.ts';
 
 /** The prerequisite for which muster starts a unit or repeats an action. */
@@ -74,12 +74,7 @@ async function startAfterFailures(
   for (let pause = firstPause; ; pause = Math.min(longestPause, 2 * pause)) {
     const ended = job?.ended.catch(() => undefined);
     const end = ended && (await untilAborted(ended, signal));
-    // The start job was cancelled, so somebody has stopped the unit. Do not start it again, although a oneshot unit now
-    // shows as failed.
-    if (end?.result === 'canceled') return;
-    // Wait for the unit to fail, unless its job has already shown a failure. A unit whose device never appeared stays
-    // `inactive`, and never shows as `failed`.
-    if (end?.result !== 'dependency' && end?.result !== 'timeout') await untilFailed(context, toStart.unit, signal);
+    await untilStartIsDue(context, toStart.unit, end, signal);
 
     do await context.ports.clock.sleep(pause, signal);
     while (!prompted.isAwaited());
@@ -88,13 +83,29 @@ async function startAfterFailures(
   }
 }
 
-async function untilFailed({ unitStates }: RunContext, unit: string, signal: AbortSignal): Promise<void> {
+/**
+ * Resolves when the unit has failed. A later attempt of muster.service may last long, so there it also resolves after each
+ * deadline, as a new attempt would. That repeats a start that systemd has refused or somebody has cancelled.
+ */
+async function untilStartIsDue(
+  context: RunContext,
+  unit: string,
+  end: JobEnd | undefined,
+  signal: AbortSignal,
+): Promise<void> {
+  // A unit whose device never appeared stays `inactive`, so only its job shows the failure.
+  if (end?.result === 'dependency' || end?.result === 'timeout') return;
+
+  const { unitStates, config, ports } = context;
   using listening = scope(signal);
   const failure = Promise.withResolvers<UnitState>();
-  unitStates.follow([unit]).catch(() => undefined);
-  const hasFailed = (state: UnitState): boolean => state.activeState === 'failed' && !restartIsDue(state);
-  unitStates.when(unit, hasFailed, failure.resolve, listening.signal);
-  await untilAborted(failure.promise, signal);
+  // A cancelled job means that somebody has stopped the unit, although a oneshot then shows as failed.
+  if (end?.result !== 'canceled') {
+    unitStates.follow([unit]).catch(() => undefined);
+    const hasFailed = (state: UnitState): boolean => state.activeState === 'failed' && !restartIsDue(state);
+    unitStates.when(unit, hasFailed, failure.resolve, listening.signal);
+  }
+  await within(failure.promise, isRestarted(context) ? config.deadline : Infinity, ports.clock, signal);
 }
 
 /**

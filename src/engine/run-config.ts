@@ -1,7 +1,7 @@
 /** Applies the prerequisites file to a run: at its beginning, and when the file is read again during the wait. */
 import { behindTheGate } from '../config/behind-the-gate.ts';
 import type { Config } from '../config/config.ts';
-import { describeSpec, leavesOf } from '../kinds/spec.ts';
+import { describeSpec } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isRestarted, type RunContext, type RunSettings } from './context.ts';
 import type { RunPlan } from './event.ts';
@@ -91,8 +91,5 @@ const longestWait: Milliseconds = 50 * 60_000;
 export function mayRenew(context: RunContext, renewedBy: Milliseconds): boolean {
   const { config, identity, progress } = context;
   if (!isRestarted(context) || !progress.isUntouched) return false;
-  // Only a new attempt repeats a start that systemd has refused or somebody has cancelled.
-  const leaves = config.prerequisites.flatMap(({ spec }) => leavesOf(spec));
-  if (leaves.some(leaf => leaf.kind === 'unit' && leaf.settings.start)) return false;
   return renewedBy + 2 * config.deadline <= Math.min(longestWait, 2 * (identity.attempt?.triedMs ?? 0));
 }

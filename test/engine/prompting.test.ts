@@ -205,6 +205,15 @@ describe('start: true at boot', () => {
       comes: [...starts(0, 3), ...onlyPcsd('30s', 'late 124')],
     },
     {
+      title: 'a long attempt repeats a cancelled start after each deadline, as a new attempt would',
+      attempt: 5,
+      tried: '7200s',
+      deadline: '600s',
+      needs: { store: started({ starts: [{ takes: 120_000 }, works] }) },
+      happens: { '5s': ({ systemd }) => systemd.administrator.stop('store.service') },
+      comes: [...starts(0, 607), ...bringsUp('608s')],
+    },
+    {
       title: 'makes no job while only the stagger is left',
       trigger: 'boot',
       stack: { stagger: 60_000 },

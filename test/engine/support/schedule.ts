@@ -43,6 +43,8 @@ export interface Schedule {
   readonly trigger?: Trigger;
   /** Of muster.service: which attempt it is. */
   readonly attempt?: number;
+  /** How long the earlier attempts have taken. */
+  readonly tried?: string;
   /** What happens before muster runs. */
   readonly earlier?: (world: World) => Promise<void>;
   /** The latest time at which an earlier run may have stopped corosync. */
@@ -82,9 +84,11 @@ export function schedules(all: readonly Schedule[]): void {
 
 function identityOf({
   attempt,
+  tried = '0s',
   trigger = attempt === undefined ? 'manual' : 'boot',
 }: Schedule): RunRequest['identity'] {
-  const again = attempt !== undefined && attempt > 1 && { attempt: { number: attempt, triedMs: 0, last: 'late' } };
+  const again = attempt !== undefined &&
+    attempt > 1 && { attempt: { number: attempt, triedMs: ms(tried), last: 'late' } };
   return { host: 'n1', bootId: 'boot', trigger, pid: 1, version: '1', ...again };
 }
 

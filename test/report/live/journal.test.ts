@@ -103,10 +103,10 @@ describe('the journal of a boot that is stuck for three hours', () => {
     expect(lines.length + attempts * linesOfSystemd).toBeLessThanOrEqual(60);
   });
 
-  test('has an attempt every ten minutes with `start: true`, because each repeats a refused start', async () => {
+  test('stays short with `start: true`, although muster repeats the refused start', async () => {
     const one = booting(withSan('  store: { unit: mystroe.service, start: true, required: false }\n'));
-    const { attempts } = await bootWithSanAfter(55 * minute, one);
-    expect(attempts).toBe(6);
+    const { lines, attempts } = await bootWithSanAfter(175 * minute, one);
+    expect(lines.length + attempts * linesOfSystemd).toBeLessThanOrEqual(60);
   });
 
   test('stays short if the reason changes all the time', async () => {
