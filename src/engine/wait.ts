@@ -13,7 +13,7 @@ import { mostNamed } from '../lib/text.ts';
 import { isUp, type UnitState } from '../systemd/systemd.ts';
 import { whyNotLoaded } from '../systemd/failures.ts';
 import type { BootQueue } from './boot-queue.ts';
-import { isRestarted, leavesDaemonsOut, stackOf, type RunContext, type StackState } from './context.ts';
+import { isBoot, leavesDaemonsOut, stackOf, type RunContext, type StackState } from './context.ts';
 import { doomOf } from './doomed-start.ts';
 import { failedBy, type Blocker, type Ending } from './ending.ts';
 import { PeerFollower } from './follow-peers.ts';
@@ -392,9 +392,8 @@ export class Waits {
     const limit =
       status?.is === 'late' && status.limit === 'timeout' ? own : withinDeadline(this.#context.config.deadline);
     const advice = alone && hint !== undefined ? `${hint}; ${checkNow}` : checkNow;
-    // A later attempt has a deadline of its own, which is nowhere in the file and does not end the wait.
-    if (isRestarted(this.#context))
-      return { ...ending, reason: describe('is still not met', 'are still not met'), advice };
+    // At boot the deadline ends only an attempt, and not the wait.
+    if (isBoot(this.#context)) return { ...ending, reason: describe('is still not met', 'are still not met'), advice };
     return { ...ending, reason: describe(`was not met ${limit}`, `were not met ${limit}`), advice };
   }
 }

@@ -102,6 +102,6 @@ async function outlookOf({ spec, polling }: Prerequisite, node: RunningNode): Pr
   const fared = outlook.is === 'returns' ? await node.lastBoot([]) : undefined;
   // Even if the configuration looks right, the prediction is `unknown` when the last boot missed this prerequisite or
   // waited minutes for it.
-  if (fared === 'late') return notKnown('the last boot waited for minutes, so somebody may have helped it');
+  if (fared === 'late') return notKnown('the last boot waited minutes for it, so it may have come only after a repair');
   return fared === 'missed' ? notKnown('the last boot did not get it') : outlook;
 }

@@ -78,7 +78,7 @@ describe('the last boot', () => {
   });
 
   it.each<[NonNullable<Setup['lastBoot']>, string]>([
-    ['late', 'it: the last boot waited for minutes, so somebody may have helped it'],
+    ['late', 'it: the last boot waited minutes for it, so it may have come only after a repair'],
     ['skipped', 'it: the last boot did not get it'],
   ])('casts doubt on an enabled unit that was %s then', async (lastBoot, doubt) => {
     const { unknown } = await nextBootOf({ it: 'unit: store', enabled: ['store.service'], lastBoot });

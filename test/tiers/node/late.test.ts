@@ -57,7 +57,7 @@ describe('a boot whose deadline passes', () => {
   });
 
   it('reports what was unmet, what was last seen, and what to look at', async () => {
-    const reason = 'prerequisite san was not met within the deadline of 20s: 127.0.0.1:3260: connection refused';
+    const reason = 'prerequisite san is still not met: 127.0.0.1:3260: connection refused';
     expect(report.reason).toBe(reason);
     expect(report.advice).toMatch(
       /nothing listens on that port yet; to check it now: muster check san; to start without it: muster skip san; muster\.service keeps trying by itself until it works$/,
