@@ -11,7 +11,8 @@ import { commonFields, defaults, serviceFields, topFields } from './fields.ts';
 import { plainWord } from './other-words.ts';
 import { isFields, oneLineOf, pairsOf, plainOf, wordOf, type Fields, type Plain } from './plain.ts';
 import { severalIn } from './rewrite/bare-value.ts';
-import { requirementIn } from './rewrite/other-tools.ts';
+import { needlessHint, switchesOff } from './rewrite/left-out.ts';
+import { requirementIn } from './rewrite/wanted-state.ts';
 import { entriesOf, entryOf, textOf, type Entry, type Node } from './yaml.ts';
 
 /** Returns advice that repeats nothing of the file but muster's own words. */
@@ -21,30 +22,6 @@ export function general(hint: string | undefined): Advice {
 
 const noSleep =
   'muster waits for things and not for a time, so name what the time was for, such as `{ device: /dev/mapper/NAME }`; `stable: 30s` there waits 30 s more';
-
-/** Keys of other tools that muster has no use for. Each hint applies only where the field in `beside` is allowed. */
-const needlessKeys: readonly { readonly keys: RegExp; readonly beside: string; readonly hint: string }[] = [
-  {
-    keys: /^(portal|portals|ip|host|port)$/,
-    beside: 'iscsi',
-    hint: "remove it, because muster uses the portals of iscsiadm's records; to wait for one portal, add an entry with `tcp`",
-  },
-  {
-    keys: /^(source|src|what|device|options|opts)$/,
-    beside: 'mount',
-    hint: 'remove it, because that belongs in /etc/fstab; muster only waits until the path is mounted',
-  },
-  {
-    keys: /^start$/,
-    beside: 'mount',
-    hint: 'to have muster mount it, name its unit in place of `mount`, such as `unit: srv-data.mount` for /srv/data',
-  },
-  {
-    keys: /^(insecure|allow-insecure|validate_certs|verify|skip_?[vV]erify)$/,
-    beside: 'ca',
-    hint: 'muster always verifies a certificate; name its file with `ca: FILE`, or check only the port with `tcp`',
-  },
-];
 
 /** Returns a hint for an entry under `prerequisites` that is not a mapping, and whose meaning muster cannot guess. */
 export function adviceForPrerequisite({ key: { source: key }, value }: Entry): Advice {
@@ -93,6 +70,8 @@ export function adviceForKind(word: string): string | undefined {
   if (rest.length > 0 && Object.hasOwn(kinds, kind))
     return `put a \`:\` and a space after the kind: \`${kind}: ${rest.join(':').trim() || '…'}\``;
   if (isSleep(word)) return noSleep;
+  if (word === 'quorum')
+    return 'quorum comes only after corosync has started; remove this entry, and write `stack: { requireQuorum: true }` beside `prerequisites`';
   if (/^(process|package|user|group)$/.test(word))
     return 'name its service with `unit`, or test it with a program, as in `command: [pgrep, -x, NAME]`';
   if (Object.hasOwn(serviceFields.shape, word))
@@ -105,12 +84,14 @@ export function adviceForKey({ key, value }: Entry, map: Node, allowed: readonly
   if (key.source === '<<') return 'muster does not merge mappings, so write the fields themselves in its place';
   if (/^(retries|tries|until|register)$/.test(key.source) && !allowed.includes('attempts'))
     return 'remove it, because muster checks until the prerequisite is met';
+  if (switchesOff(key.source, textOf(value)) && allowed.includes('stable'))
+    return 'to switch an entry off, put `#` before its lines';
   if (key.source === 'before' && allowed.includes('after'))
     return 'remove it, and name this one in `after` of the other';
   if (key.source === 'name' && allowed.includes('after'))
     return 'write the name before the other fields: `NAME: { … }`';
-  const needless = needlessKeys.find(({ keys, beside }) => keys.test(key.source) && allowed.includes(beside));
-  if (needless) return needless.hint;
+  const needless = needlessHint(key.source, allowed);
+  if (needless !== undefined) return `remove it: ${needless}`;
   const requirement: Fields | undefined = requirementIn(plainWord(key.source), textOf(value));
   if (!requirement) return undefined;
   if (entryOf(map, 'required')) return 'remove it, because `required` says the same';
@@ -142,4 +123,4 @@ export function adviceForTop({ key: { source: key }, value }: Entry, prerequisit
 }
 
 export const adviceForTimeout =
-  'did you mean `deadline`? It ends the wait of a boot only for prerequisites with `required: false`';
+  'did you mean `deadline`? A boot waits beyond it for every required entry, so add `required: false` to each one that the cluster may start without, as in `- { unit: NAME, required: false }`';

@@ -4,8 +4,10 @@ import { quote } from '../lib/terminal-text.ts';
 import { completeUnitName, isUnitName } from '../systemd/unit-name.ts';
 import { nameOfCondition, nameOfUnit, uniqueNames } from './derived-name.ts';
 import { entryAt, fieldNames, hasSuffix, mapAt, withUnitKind } from './habits.ts';
+import { synonymOf } from './other-words.ts';
 import { plainOf } from './plain.ts';
 import type { KindTable } from './kind-table.ts';
+import { isThing } from './rewrite/things.ts';
 import type { Source } from './source-text.ts';
 import { entriesOf, textOf, type Entry, type Node } from './yaml.ts';
 
@@ -73,7 +75,10 @@ function isNamed(item: Node, kinds: KindTable): boolean {
     if (kind?.parts) return false;
     if (isMap(value)) return true;
     if (unitWords.test(key) || fieldNames.includes(key)) return false;
-    if (!kind) return entriesOf(item).length === 1 || hasSuffix(value);
+    // `- file: /etc/key` has another word for a kind, and no name.
+    const isKindWord = synonymOf(key, Object.keys(kinds)) !== undefined || isThing(key) || key === 'sleep';
+    const isOtherWord = isScalar(value) && isKindWord;
+    if (!kind) return (entriesOf(item).length === 1 && !isOtherWord) || hasSuffix(value);
     return hasSuffix(value) && !kind.schema.safeParse({ [key]: textOf(value) }).success;
   };
   return entriesOf(item).length > 0 && entriesOf(item).every(isNamedEntry);

@@ -114,7 +114,9 @@ function readFile(context: ListContext, isMain: boolean): FilePart | null {
     );
   }
   if (isMain && !entryOf(root, 'version')) {
-    const hint = 'begin the file with the line `version: 1`';
+    const hint = /^---/m.test(source.text)
+      ? 'add the line `version: 1` below `---`'
+      : 'begin the file with the line `version: 1`';
     source.report(startOfFile, 'missing-key', '`version` is missing', general(hint));
   }
 

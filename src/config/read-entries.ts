@@ -16,6 +16,7 @@ import { meantBy } from './other-words.ts';
 import { oneLineOf, type Fields } from './plain.ts';
 import { listPrerequisites, type ListContext, type Listed } from './prerequisite-list.ts';
 import { rewriteEntry, rewriteSection, type Surrounding } from './rewrite/hint.ts';
+import { useCommand } from './rewrite/left-out.ts';
 import { allowedKeys } from './schema-paths.ts';
 import { Source, type SourceSpan } from './source-text.ts';
 import { didYouMean, reportUnknownKey, validate } from './validate.ts';
@@ -347,7 +348,7 @@ function reportNoKind(map: MapNode, owner: SourceSpan, { source, kinds, common, 
       ...general(hint),
     });
   }
-  const hint = advise(meant.source);
+  const hint = advise(meant.source) ?? useCommand;
   const outline = didYouMean(meantBy(meant.source, allowed));
   return source.report(meant, 'unknown-kind', `unknown kind ${quote(meant.source)}`, { allowed, hint, outline });
 }

@@ -118,7 +118,7 @@ const sentences: Readonly<Partial<Record<ErrorCode, string>>> = {
 };
 
 const hints: Readonly<Partial<Record<ErrorCode, string>>> = {
-  MULTIPLE_DOCS: 'keep one document: remove this `---` and what belongs to it',
+  MULTIPLE_DOCS: 'keep one document: remove this line `---`, and give each key only once',
   TAB_AS_INDENT: 'use spaces',
   BLOCK_AS_IMPLICIT_KEY: 'put quotes around a value that contains `: `, or start a new line',
   BLOCK_IN_FLOW: 'put quotes around a value that contains `: `',

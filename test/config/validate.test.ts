@@ -5,18 +5,18 @@ import type { KindTable } from '../../src/config/kind-table.ts';
 import { duration } from '../../src/lib/schema.ts';
 
 const kinds: KindTable = {
-  ping: {
-    key: 'ping',
+  dial: {
+    key: 'dial',
     polled: true,
     schema: z.pipe(
       z.strictObject({
-        ping: z.string().check(z.minLength(1)),
+        dial: z.string().check(z.minLength(1)),
         count: z.optional(z.int().check(z.gte(1), z.lte(9))),
         pause: z.optional(duration()),
         flags: z.optional(z.array(z.enum(['fast', 'quiet'])).check(z.minLength(1))),
         from: z.optional(z.union([z.string(), z.strictObject({ link: z.string(), number: z.number() })])),
       }),
-      z.transform(raw => ({ host: raw.ping })),
+      z.transform(raw => ({ host: raw.dial })),
     ),
   },
   bus: { key: 'bus', polled: false, schema: z.strictObject({ bus: z.string() }) },
@@ -24,26 +24,26 @@ const kinds: KindTable = {
 
 describe('a kind brings its schema, and the file gets good messages without the kind writing any', () => {
   it.each<[string, string, string, string | undefined]>([
-    ['an unknown key', '{ ping: a, cont: 1 }', 'unknown key `cont`', 'did you mean `count`?'],
-    ['a common key misspelt', '{ ping: a, stabel: 1s }', 'unknown key `stabel`', 'did you mean `stable`?'],
-    ['a word where a number belongs', '{ ping: a, count: few }', '`count`: must be a number, not text', undefined],
-    ['a broken number', '{ ping: a, count: 1.5 }', '`count`: must be a whole number, not `1.5`', undefined],
-    ['too small a number', '{ ping: a, count: 0 }', '`count`: must be at least 1', undefined],
-    ['too large a number', '{ ping: a, count: 10 }', '`count`: must be at most 9', undefined],
-    ['empty text', '{ ping: "" }', '`ping`: must not be empty', undefined],
-    ['a number where text belongs', '{ ping: 12 }', '`ping`: must be text, not `12`', 'put quotes around it: `"12"`'],
-    ['an empty list', '{ ping: a, flags: [] }', '`flags`: must have at least 1 item', undefined],
+    ['an unknown key', '{ dial: a, cont: 1 }', 'unknown key `cont`', 'did you mean `count`?'],
+    ['a common key misspelt', '{ dial: a, stabel: 1s }', 'unknown key `stabel`', 'did you mean `stable`?'],
+    ['a word where a number belongs', '{ dial: a, count: few }', '`count`: must be a number, not text', undefined],
+    ['a broken number', '{ dial: a, count: 1.5 }', '`count`: must be a whole number, not `1.5`', undefined],
+    ['too small a number', '{ dial: a, count: 0 }', '`count`: must be at least 1', undefined],
+    ['too large a number', '{ dial: a, count: 10 }', '`count`: must be at most 9', undefined],
+    ['empty text', '{ dial: "" }', '`dial`: must not be empty', undefined],
+    ['a number where text belongs', '{ dial: 12 }', '`dial`: must be text, not `12`', 'put quotes around it: `"12"`'],
+    ['an empty list', '{ dial: a, flags: [] }', '`flags`: must have at least 1 item', undefined],
     [
       'a wrong word in a list',
-      '{ ping: a, flags: [fast, queit] }',
+      '{ dial: a, flags: [fast, queit] }',
       '`flags`: `queit` is not allowed here',
       'did you mean `quiet`?',
     ],
-    ['a scalar for a list', '{ ping: a, flags: fast }', '`flags`: must be a list, not text', 'write `[fast]`'],
-    ['neither form of two', '{ ping: a, from: true }', '`from`: `true` is not allowed here', undefined],
+    ['a scalar for a list', '{ dial: a, flags: fast }', '`flags`: must be a list, not text', 'write `[fast]`'],
+    ['neither form of two', '{ dial: a, from: true }', '`from`: `true` is not allowed here', undefined],
     [
       'a wrong duration of its own',
-      '{ ping: a, pause: 5M }',
+      '{ dial: a, pause: 5M }',
       '`pause`: `5M` means months for systemd: for minutes, write `5min`',
       undefined,
     ],
@@ -61,9 +61,9 @@ describe('a kind brings its schema, and the file gets good messages without the 
   });
 
   it('takes the settings as the schema makes them, with the polling of the mapping', () => {
-    const { config } = read('version: 1\nprerequisites: { p: { ping: a, count: 2, every: 5s } }\n');
+    const { config } = read('version: 1\nprerequisites: { p: { dial: a, count: 2, every: 5s } }\n');
     expect(config?.prerequisites).toMatchObject([
-      { spec: { kind: 'ping', settings: { host: 'a' } }, polling: { every: 5000 } },
+      { spec: { kind: 'dial', settings: { host: 'a' } }, polling: { every: 5000 } },
     ]);
   });
 

@@ -41,7 +41,9 @@ function fromAddress(text: string, name: string, remarks: Remarks): Fields | und
   if (readHostAndPort(target)) return { tcp: target };
   const server = /^([\w.-]+):\/(?!\/)/.exec(text)?.[1];
   if (server !== undefined) {
-    remarks.add('to wait for the mounted export, use `mount` with its mount point');
+    remarks.add(
+      '`tcp` checks only the server; if this node mounts the export, use `mount` with its mount point, and otherwise `{ command: [showmount, -e, SERVER], contains: PATH }`',
+    );
     return { tcp: `${server}:2049` };
   }
 
@@ -58,7 +60,7 @@ function fromWord(text: string, remarks: Remarks): Fields | undefined {
     return { [kind]: text };
   }
 
-  if (/^UUID=/.test(text)) return { device: `/dev/disk/by-uuid/${text.slice('UUID='.length)}` };
+  if (tagOfFstab.test(text)) return { device: devicePath(text) };
   if (/^iqn\.\d/.test(text)) return { iscsi: text };
   if (unitType(text)) return { unit: text };
   if (/^(eth|bond|team|br|ib|vlan|en[ops])\d[\w.]*$/.test(text)) return { link: text };
@@ -69,8 +71,17 @@ function fromWord(text: string, remarks: Remarks): Fields | undefined {
   return isUnitName(completeUnitName(text)) ? { unit: completeUnitName(text) } : undefined;
 }
 
+const tagOfFstab = /^(UUID|LABEL|PARTUUID|PARTLABEL)=/;
+
+/** Turns the names that fstab and lsblk have for a disk into its path. */
+export function devicePath(text: string): string {
+  if (/^((sd|vd|xvd)[a-z]+\d*|(nvme|md|drbd)\d\w*)$/.test(text)) return `/dev/${text}`;
+  if (/^mpath\w+$/.test(text)) return `/dev/mapper/${text}`;
+  return text.replace(tagOfFstab, (_, tag: string) => `/dev/disk/by-${tag.toLowerCase()}/`);
+}
+
 function kindOfPath(path: string): string {
-  if (path.startsWith('/dev/')) return 'device';
+  if (path.startsWith('/dev/')) return path.startsWith('/dev/watchdog') ? 'path' : 'device';
   if (/\.sock(et)?$/.test(path)) return 'unix';
   if (/\/s?bin\/|\.(sh|py)$/.test(path)) return 'command';
   return /^\/(run|var\/run|etc|tmp|proc|sys)\/|\.[^/]*$/.test(path) ? 'path' : 'mount';

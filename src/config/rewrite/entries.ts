@@ -6,7 +6,8 @@ import { fieldNames } from '../habits.ts';
 import { plainWord } from '../other-words.ts';
 import { isFields, wordOf, type Fields, type Plain } from '../plain.ts';
 import { fromText, severalIn, type Remarks } from './bare-value.ts';
-import { fromFields, fromStorage, isKind, kindMeantBy } from './other-tools.ts';
+import { fromFields, isKind, kindMeantBy } from './other-tools.ts';
+import { fromThing } from './things.ts';
 
 /** One prerequisite in muster's form. It has no name if the person gave none. */
 export interface Meant {
@@ -62,7 +63,7 @@ export function meantByEntry(key: string, value: Plain, remarks: Remarks): Meant
 /** Returns what a text or a list under a name stands for. The name may say which kind is meant. */
 function ofValue(key: string, value: Plain, remarks: Remarks): Fields | undefined {
   const text = wordOf(value);
-  const known = fromStorage(key, text, remarks) ?? byName(key, text);
+  const known = fromThing(key, text, remarks) ?? byName(key, text);
   if (known) return known;
   if (!Array.isArray(value) && severalIn(text).length === 1) return ofText(text, key, remarks);
 

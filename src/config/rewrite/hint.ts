@@ -9,6 +9,7 @@ import { isFields, oneLineOf, pairsOf, plainOf, type Fields, type Plain } from '
 import { entriesOf, entryOf, isNothing, type Entry, type Node } from '../yaml.ts';
 import type { Remarks } from './bare-value.ts';
 import { meantByEntry, meantByItem, type Meant } from './entries.ts';
+import { isKind, kindMeantBy } from './other-tools.ts';
 
 /** The place that the rewritten prerequisites must fit into. */
 export interface Surrounding {
@@ -35,7 +36,11 @@ function rewrite(
   const meant = guess(typed, remarks);
   const isUsable = (one: Meant): one is Valid =>
     one.fields !== undefined && !mayBeSecret(one.fields) && isValid(one.fields);
-  return meant.length > 0 && meant.every(isUsable) ? { meant, remarks } : undefined;
+  if (meant.length === 0 || !meant.every(isUsable)) return undefined;
+
+  const seemsLimited = ({ fields }: Valid): boolean => 'timeout' in fields && !('required' in fields);
+  if (meant.some(seemsLimited)) remarks.add('a boot waits beyond `timeout`, unless you add `required: false`');
+  return { meant, remarks };
 }
 
 /** Any header may be a secret. A password is no longer recognised once a hint has quoted it or made a name of it. */
@@ -60,6 +65,12 @@ export function rewriteEntry({ key, value }: Entry, item: Node | undefined, wher
 function onlyRenamesKeys(value: Node, { meant: [first, second] }: Rewritten): boolean {
   const typed = plainOf(value);
   if (!first || second || !isFields(typed) || entryOf(value, '<<') || 'host' in typed) return false;
+
+  const renamed = Object.keys(first.fields).filter(key => !(key in typed));
+  const kind = renamed.find(isKind);
+  const isMisspelt = Object.keys(typed).some(key => kindMeantBy(key) === kind);
+  // An unknown kind hides the problems of the other keys.
+  if (kind !== undefined && (renamed.length > 1 || !isMisspelt)) return false;
   return isDeepStrictEqual(Object.values(typed), Object.values(first.fields));
 }
 

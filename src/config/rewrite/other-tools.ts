@@ -9,28 +9,73 @@ import { commonFields, pollingFields } from '../fields.ts';
 import { meantBy, plainWord, synonymOf } from '../other-words.ts';
 import { isFields, wordOf, type Fields, type Plain } from '../plain.ts';
 import { allowedKeys } from '../schema-paths.ts';
-import { fromText, type Remarks } from './bare-value.ts';
+import { devicePath, fromText, type Remarks } from './bare-value.ts';
+import { needlessHint, whyLeftOut } from './left-out.ts';
+import { fromThing, isThing } from './things.ts';
+import { isOff, withoutStates } from './wanted-state.ts';
 
 export const isKind = (key: string): key is KindKey => Object.hasOwn(kinds, key);
-const isOff = (value: Plain | undefined): boolean => /^(false|no|off)$/i.test(wordOf(value));
 const commonKeys = allowedKeys(commonFields);
 const pollingKeys = allowedKeys(pollingFields);
 
 /** Returns the fields of the prerequisite with the kind first. The caller must check whether they are valid. */
 export function fromFields(typed: Fields, remarks: Remarks): Fields {
-  const fields = withKind(withoutStates(unwrapped(typed), remarks), remarks);
+  const fields = completed(withKind(withoutStates(asMountPoint(unwrapped(typed)), remarks), remarks));
   const kind = Object.keys(fields).find(isKind);
   if (kind === undefined) return fields;
 
   const { [kind]: subject = null, ...rest } = fields;
+  const second = secondCheck(kind, rest, remarks);
+  if (second) return joined(fromFields({ [kind]: subject, ...second.others }, remarks), second.check);
+
   const others = Object.entries(rest).flatMap(([key, value]) => asField(kind, key, value, remarks));
   const isList = Array.isArray(subject) && !['command', 'all', 'any'].includes(kind);
   if (!isList) return { [kind]: asSubject(kind, subject, remarks), ...Object.fromEntries(others) };
 
   remarks.add('if one of them is enough, use `any`');
-  const isShared = ([key]: Pair) => [...commonKeys, ...pollingKeys].includes(key);
-  const own = Object.fromEntries(others.filter(pair => !isShared(pair)));
-  return { all: subject.map(each => ({ [kind]: each, ...own })), ...Object.fromEntries(others.filter(isShared)) };
+  const [shared, own] = split(Object.fromEntries(others), isShared);
+  return { all: subject.map(each => ({ [kind]: each, ...own })), ...shared };
+}
+
+const isShared = (key: string): boolean => commonKeys.includes(key) || pollingKeys.includes(key);
+const ownKeys = (kind: KindKey): string[] => allowedKeys(kinds[kind].schema).filter(each => each !== kind);
+const isAmong = (key: string, allowed: readonly string[]): boolean =>
+  allowed.includes(key) || synonymOf(key, allowed) !== undefined;
+
+function split(fields: Fields, isFirst: (key: string) => boolean): [Fields, Fields] {
+  const { first = [], second = [] } = Object.groupBy(Object.entries(fields), ([key]) =>
+    isFirst(key) ? 'first' : 'second',
+  );
+  return [Object.fromEntries(first), Object.fromEntries(second)];
+}
+
+/** Beside a kind, these words describe its subject, although they stand for a kind when they are alone. */
+const describing = /^(port|host|hostname|server|addr|ip|name|time|exists|nodes|members|minimum|fs|filesystem|vlan)$/;
+
+/** Finds a field that checks another thing than `kind` does, such as a `healthcheck` beside a unit. */
+function secondCheck(kind: KindKey, rest: Fields, remarks: Remarks): { check: Fields; others: Fields } | undefined {
+  const known = [...ownKeys(kind), ...commonKeys];
+  for (const [key, value] of Object.entries(rest)) {
+    if (describing.test(key) || isAmong(key, [...known, ...pollingKeys])) continue;
+    const typed = fromThing(key, wordOf(value), remarks) ?? { [kindMeantBy(key, true) ?? key]: value };
+    const other = Object.keys(typed).find(isKind);
+    if (other === undefined) continue;
+    // `lun: 0` and `disk: UpToDate` name no device.
+    if (other === 'device' && !devicePath(wordOf(typed[other])).startsWith('/')) continue;
+
+    const wanted = [...ownKeys(other), ...(kinds[other].polled === false ? [] : pollingKeys)];
+    const [, remaining] = split(rest, each => each === key);
+    const [itsFields, others] = split(remaining, each => isAmong(each, wanted) && !isAmong(each, known));
+    remarks.add(needlessHint(key, [kind]) ?? 'muster checks each part by itself');
+    return { check: fromFields({ ...typed, ...itsFields }, remarks), others };
+  }
+  return undefined;
+}
+
+function joined(...checks: Fields[]): Fields {
+  const halves = checks.map(check => split(check, isShared));
+  const parts = halves.flatMap(([, own]) => (Array.isArray(own['all']) ? own['all'] : [own]));
+  return { all: parts, ...Object.fromEntries(halves.flatMap(([shared]) => Object.entries(shared))) };
 }
 
 type Pair = readonly [key: string, value: Plain];
@@ -47,20 +92,24 @@ function unwrapped(fields: Fields): Fields {
   return Object.fromEntries(pairs);
 }
 
+const subjectKeys = ['path', 'name', 'url', 'target', 'resource', 'pool', 'host', 'cmd'];
+
 function liftedFrom(key: string, value: Fields): Fields {
   const word = plainWord(key);
-  if (word === 'httpget') {
-    const { scheme = 'http', host = '127.0.0.1', port = 80, path = '/', ...rest } = value;
-    return { http: `${wordOf(scheme).toLowerCase()}://${wordOf(host)}:${wordOf(port)}${wordOf(path)}`, ...rest };
-  }
+  if (word === 'httpget') return fromHttpGet(value);
   if (word === 'healthcheck') return unwrapped(renamed(value, 'timeout', 'tryTimeout'));
   if (word === 'dependson') return { after: Object.keys(value) };
   if (wrappers.test(word)) return unwrapped(value);
 
   const kind = kindMeantBy(key);
-  if (kind === undefined || kinds[kind].parts) return { [key]: value };
-  const subject = ['path', 'name', 'url', 'host', 'cmd'].find(each => Object.hasOwn(value, each));
-  return subject === undefined ? { [key]: value } : renamed(value, subject, kind);
+  if (isThing(key) && 'vg' in value) return value;
+  if (!isThing(key) && (kind === undefined || kinds[kind].parts)) return { [key]: value };
+  const subject = subjectKeys.find(each => Object.hasOwn(value, each));
+  return subject === undefined ? { [key]: value } : renamed(value, subject, isThing(key) ? key : (kind ?? key));
+}
+
+function fromHttpGet({ scheme = 'http', host = '127.0.0.1', port = 80, path = '/', ...rest }: Fields): Fields {
+  return { http: `${wordOf(scheme).toLowerCase()}://${wordOf(host)}:${wordOf(port)}${wordOf(path)}`, ...rest };
 }
 
 function renamed(fields: Fields, from: string, to: string): Fields {
@@ -73,50 +122,26 @@ export function kindMeantBy(word: string, isExact = false): KindKey | undefined 
   return isKind(word) ? word : (find(word, Object.keys(kinds)) as KindKey | undefined);
 }
 
-const counting = /^(retries|tries|attempts|maxattempts|(failure|success)threshold|startperiod|initialdelay(seconds)?)$/;
-
-/** Translates the keys that say which state is wanted, or what happens without it. */
-function withoutStates(fields: Fields, remarks: Remarks): Fields {
-  const pairs = Object.entries(fields).flatMap(([key, value]): Pair[] => {
-    const word = plainWord(key);
-    if (counting.test(word)) remarks.add(`\`${key}\` is not needed, because muster checks until it is met`);
-    if (word === 'state' && value === 'started' && !('port' in fields))
-      remarks.add('muster only waits for a unit, unless you add `start: true`');
-    if (counting.test(word) || /^(become|register|changedwhen)$/.test(word)) return [];
-    return Object.entries(requirementIn(word, value) ?? stateIn(word, value) ?? { [key]: value });
-  });
-  return Object.fromEntries(pairs);
+/** Ansible calls a mount point `path`, but that kind would be met by the empty folder. */
+function asMountPoint(fields: Fields): Fields {
+  const { mounted, ...rest } = fields;
+  const isMounted = rest['state'] === 'mounted' || (mounted !== undefined && !isOff(mounted));
+  return isMounted && 'path' in rest && !('mount' in rest) ? renamed(rest, 'path', 'mount') : fields;
 }
 
-/** Translates `on_timeout: continue`, `optional: true` and the like into `required`. */
-export function requirementIn(word: string, value: Plain): Fields | undefined {
-  if (/^(optional|ignoreerrors?|ignorefailures?|continueon\w+|allowfailure|nofail)$/.test(word))
-    return { required: isOff(value) };
-  if (!/^on(timeout|failure|fail|error)$/.test(word)) return undefined;
-  if (/^(continue|ignore|skip|warn|proceed|start)$/.test(wordOf(value))) return { required: false };
-  return /^(fail|abort|stop|wait|block)$/.test(wordOf(value)) ? { required: true } : undefined;
-}
+const asWords = (value: Plain): readonly string[] =>
+  Array.isArray(value) ? withoutComposeWord(value.map(wordOf)) : wordsOfLine(wordOf(value));
 
-const states: Readonly<Record<string, Fields>> = {
-  started: {},
-  running: {},
-  present: {},
-  mounted: {},
-  up: {},
-  stopped: { state: 'inactive' },
-  absent: { absent: true },
-  service_started: {},
-  service_healthy: {},
-  service_completed_successfully: { state: 'finished' },
-};
-
-function stateIn(word: string, value: Plain): Fields | undefined {
-  const text = wordOf(value);
-  if (word === 'state' || word === 'condition') return Object.hasOwn(states, text) ? states[text] : undefined;
-  if (!/^(true|false|yes|no)$/.test(text)) return undefined;
-  if (!isOff(value)) return /^(exists|running|enabled|reachable|resolvable|listening)$/.test(word) ? {} : undefined;
-  if (word === 'running') return states['stopped'];
-  return word === 'exists' ? states['absent'] : undefined;
+/** Puts `args` and `user` into their command, and names the daemon that can tell an offset of the clock. */
+function completed(fields: Fields): Fields {
+  const { args = [], user, ...rest } = fields;
+  const { command } = rest;
+  if (command !== undefined && ('args' in fields || user !== undefined)) {
+    const asUser = user === undefined ? [] : ['runuser', '-u', wordOf(user), '--'];
+    return { ...rest, command: [...asUser, ...asWords(command), ...asWords(args)] };
+  }
+  const hasOffset = 'clock' in fields && Object.keys(fields).some(key => plainWord(key) === 'maxoffset');
+  return hasOffset ? { daemon: 'chrony', ...fields } : fields;
 }
 
 /** Gives the fields a kind, if they name one in another way. */
@@ -124,15 +149,28 @@ function withKind(typed: Fields, remarks: Remarks): Fields {
   const fields = withTarget(withoutTypeKey(typed));
   if (Object.keys(fields).some(isKind)) return fields;
 
+  if (/^iqn\.\d/.test(wordOf(fields['target']))) return renamed(fields, 'target', 'iscsi');
   for (const [key, value] of Object.entries(fields)) {
     const rest = Object.fromEntries(Object.entries(fields).filter(([other]) => other !== key));
-    const storage = fromStorage(key, wordOf(value), remarks);
-    if (storage) return { ...storage, ...rest };
+    const thing = fromThing(key, wordOf(value), remarks, rest);
+    if (thing) return thing;
     if (key === 'host') return { ping: value, ...rest };
     const kind = commonKeys.includes(key) ? undefined : kindMeantBy(key);
     if (kind) return renamed(fields, key, kind);
   }
-  return fields;
+  return byValue(fields, remarks);
+}
+
+/** A key such as `stopped` or `udp` would lose its meaning if only its value counted. */
+const plainKey = /^(?!no|un|absent|missing|stop|inactive|conflict|before|udp)[\w-]+$/i;
+
+/** Guesses the kind from the value of the one unknown key, as in `storage: /dev/sdb`. A plain word proves nothing. */
+function byValue(fields: Fields, remarks: Remarks): Fields {
+  const [shared, unknown] = split(fields, key => isAmong(key, [...commonKeys, ...pollingKeys]));
+  const [[key, value] = ['', null], ...more] = Object.entries(unknown);
+  const isTelling = more.length === 0 && plainKey.test(key) && /^\S*[/:.]\S+$/.test(wordOf(value));
+  const guess = isTelling ? fromText(wordOf(value), key, remarks) : undefined;
+  return guess ? { ...guess, ...shared } : fields;
 }
 
 /** Turns `type: mount, path: /srv` into `mount: /srv`. */
@@ -159,28 +197,20 @@ function withTarget(fields: Fields): Fields {
   return renamed({ ...rest, [key]: hostAndPort({ host, port: Number(port) }) }, key, 'tcp');
 }
 
-/** Translates the kinds of storage that have no kind of their own. */
-export function fromStorage(key: string, text: string, remarks: Remarks): Fields | undefined {
-  if (text === '' || !/^(drbd|lvm|lv|vg|multipath|nfs)$/.test(key)) return undefined;
-  if (key === 'nfs') return /^[\w.-]+$/.test(text) ? { tcp: `${text}:2049` } : fromText(text, key, remarks);
-  if (key === 'drbd')
-    remarks.add('if the cluster manages DRBD, name the disk under it instead, which `drbdadm sh-ll-dev all` prints');
-  else if (key !== 'multipath') remarks.add('if the cluster activates the volume, name the disk under it instead');
-
-  if (text.startsWith('/')) return { device: text };
-  if (key === 'drbd') return { device: `/dev/drbd/by-res/${text}/0` };
-  if (key === 'multipath') return { device: `/dev/mapper/${text}` };
-  return text.includes('/') ? { device: `/dev/${text}` } : { device: `/dev/${text}/*`, count: 1 };
-}
+/** For each kind, the function that writes its subject as muster wants it. */
+const subjects: Partial<Record<KindKey, (text: string) => Plain>> = {
+  clock: text => text.replace(/^(true|yes|sync\w*|ntp)$/, 'synchronised'),
+  command: wordsOfLine,
+  device: devicePath,
+  http: text => text.replace(/^(?=[\w.-]+(:\d+)?(\/|$))/, 'http://'),
+  iscsi: text => text.replace(/^(true|yes)$/, 'any'),
+  tcp: text => text.replace(/^tcp:\/\//, '').replace(/^:?(?=\d+$)/, '127.0.0.1:'),
+};
 
 function asSubject(kind: KindKey, value: Plain, remarks: Remarks): Plain {
-  if (kind === 'clock' && /^(true|yes|sync\w*)$/.test(wordOf(value))) return 'synchronised';
-  if (kind === 'tcp' && wordOf(value) !== '')
-    return wordOf(value)
-      .replace(/^tcp:\/\//, '')
-      .replace(/^(?=\d+$)/, '127.0.0.1:');
+  const respell = subjects[kind];
+  if (respell && wordOf(value) !== '') return respell(wordOf(value));
   if (kind === 'command' && Array.isArray(value)) return withoutComposeWord(value.map(wordOf));
-  if (kind === 'command' && wordOf(value) !== '') return wordsOfLine(wordOf(value));
   if (!kinds[kind].parts) return value;
 
   const asPart = (part: Plain): Plain => {
@@ -193,8 +223,7 @@ function asSubject(kind: KindKey, value: Plain, remarks: Remarks): Plain {
 
 /** Returns the field under muster's key for it, or nothing if the kind does not need it. */
 function asField(kind: KindKey, key: string, value: Plain, remarks: Remarks): Pair[] {
-  const own = allowedKeys(kinds[kind].schema).filter(each => each !== kind);
-  const allowed = [...own, ...commonKeys, ...pollingKeys];
+  const allowed = [...ownKeys(kind), ...commonKeys, ...pollingKeys];
   const meant = allowed.includes(key) ? key : (meantBy(key, allowed) ?? key);
   if (['mount src', 'unit restart'].includes(`${kind} ${key}`)) return [];
   if (pollingKeys.includes(meant) && kinds[kind].polled === false) {
@@ -202,9 +231,18 @@ function asField(kind: KindKey, key: string, value: Plain, remarks: Remarks): Pa
     return [];
   }
 
+  const lack = allowed.includes(meant) ? undefined : whyLeftOut(kind, key, value);
+  if (lack !== undefined) {
+    remarks.add(lack);
+    return [];
+  }
+  return [[meant, asValue(meant, value)]];
+}
+
+function asValue(key: string, value: Plain): Plain {
   const isSingle = Array.isArray(value) && value.length === 1;
-  if (meant === 'contains' && isSingle) return [[meant, wordOf(value[0])]];
-  if (['after', 'options'].includes(meant) && /[ ,]/.test(wordOf(value)))
-    return [[meant, wordOf(value).split(/[ ,]+/)]];
-  return [[meant, value]];
+  if (key === 'contains' && isSingle) return wordOf(value[0]);
+  if (['after', 'options'].includes(key) && /[ ,]/.test(wordOf(value))) return wordOf(value).split(/[ ,]+/);
+  if (/^(timeout|tryTimeout|every|stable)$/.test(key) && /^\d+$/.test(wordOf(value))) return `${wordOf(value)}s`;
+  return value;
 }

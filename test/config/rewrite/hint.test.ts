@@ -23,12 +23,12 @@ describe('following the hint gives a valid file with the meaning of the person',
     ['- systemctl is-active a', '- command: [systemctl, is-active, a]'],
     ['- name: data\n  mount: /srv/data', 'data: { mount: /srv/data }'],
     ['- name: iscsid\n- name: multipathd.service', '- iscsid\n- multipathd'],
-    ['- name: iscsid\n  state: started', '- iscsid'],
+    ['- name: iscsid\n  state: started', '- { unit: iscsid, start: true }'],
     ['- service: a.service\n- service: b', '- a\n- b'],
     ['- data:\n  mount: /srv/data', 'data: { mount: /srv/data }'],
     ['- name: Wait for SAN\n  wait_for: { host: 10.9.0.1, port: 3260 }', 'Wait-for-SAN: { tcp: "10.9.0.1:3260" }'],
-    ['- name: a\n  ansible.builtin.service: { name: iscsid, state: started }', 'a: iscsid.service'],
-    ['- service: { name: iscsid, state: started, enabled: yes }', '- iscsid'],
+    ['- name: a\n  ansible.builtin.service: { name: iscsid, state: started }', 'a: { unit: iscsid, start: true }'],
+    ['- service: { name: iscsid, state: started, enabled: yes }', '- { unit: iscsid, start: true }'],
     ['- mount: { path: /srv/data, state: mounted, fstype: xfs }', '- { mount: /srv/data, fstype: xfs }'],
     ['- { name: data, type: mount, path: /srv/data }', 'data: { mount: /srv/data }'],
     ['- uri: { url: "http://nas/", status_code: 200 }', '- { http: "http://nas/", status: 200 }'],
@@ -63,6 +63,47 @@ describe('following the hint gives a valid file with the meaning of the person',
     ['a: { drbd: r0 }', 'a: { device: /dev/drbd/by-res/r0/0 }'],
     ['drbd: r0', 'drbd: { device: /dev/drbd/by-res/r0/0 }'],
     ['a: { lvm: vg0/data }', 'a: { device: /dev/vg0/data }'],
+    ['a: { drbd: r0, state: Connected }', 'a: { command: [drbdadm, cstate, r0], contains: ^Connected }'],
+    ['a: { zpool: tank, required: false }', 'a: { command: [zfs, list, tank], required: false }'],
+    [
+      '- process: mysqld\n- module: dm-multipath',
+      'process: { command: [pgrep, -x, mysqld] }\nmodule: { path: /sys/module/dm_multipath }',
+    ],
+    ['a: { luks: data }\nb: { container: web }', 'a: { device: /dev/mapper/data }\nb: { command: [docker, top, web] }'],
+    ['a: { disk: UUID=3f1c }\nb: { device: sdb1 }', 'a: { device: /dev/disk/by-uuid/3f1c }\nb: { device: /dev/sdb1 }'],
+    ['a: { storage: /dev/sdb, timeout: 60 }', 'a: { device: /dev/sdb, timeout: 60s }'],
+    ['a: { url: nas:8080/health }', 'a: { http: "http://nas:8080/health" }'],
+    ['a: { route: default, gateway: 10.0.0.1, interface: eth0 }', 'a: { route: default, via: 10.0.0.1, dev: eth0 }'],
+    ['a: { dns: nas, ip: 10.0.0.5 }', 'a: { resolve: nas, to: 10.0.0.5 }'],
+    ['a: { address: 10.0.0.1, interface: bond0 }', 'a: { all: [{ address: 10.0.0.1 }, { link: bond0 }] }'],
+    [
+      'a: { unit: a, tcp: "a:1", mount: /a, fstype: xfs }',
+      'a: { all: [{ unit: a }, { mount: /a, fstype: xfs }, { tcp: "a:1" }] }',
+    ],
+    ['a: { iscsi: any, portal: 10.9.0.1 }', 'a: { all: [{ iscsi: any }, { tcp: "10.9.0.1:3260" }] }'],
+    [
+      'db:\n  unit: pg\n  start: true\n  required: false\n  healthcheck: { test: [CMD, pg_isready], interval: 5s, retries: 9 }',
+      'db: { all: [{ unit: pg, start: true }, { command: [pg_isready] }], every: 5s, required: false }',
+    ],
+    ['a: { path: /a, state: mounted }\nb: { path: /b, mounted: true }', 'a: { mount: /a }\nb: { mount: /b }'],
+    [
+      'a: { lvm: { vg: vg0, lv: data } }\nb: { multipath: { name: m } }',
+      'a: { device: /dev/vg0/data }\nb: { device: /dev/mapper/m }',
+    ],
+    [
+      'a: { target: iqn.2020-01.com.example:a }\nb: { target: b.target }',
+      'a: { iscsi: "iqn.2020-01.com.example:a" }\nb: b.target',
+    ],
+    ['a: { postgres: "db:5432" }\nb: { watchdog: /dev/watchdog }', 'a: { tcp: "db:5432" }\nb: { path: /dev/watchdog }'],
+    [
+      'a: { network: online }\nb: { sysctl: vm.swappiness }',
+      'a: network-online.target\nb: { path: /proc/sys/vm/swappiness }',
+    ],
+    ['a: { script: /bin/x, args: [a, 1] }', 'a: { command: [/bin/x, a, "1"] }'],
+    ['a: { ntp: true, max_offset: 100ms }', 'a: { clock: synchronised, daemon: chrony, maxOffset: 100ms }'],
+    ['a: { mount: /a, timeout: infinity }', 'a: { mount: /a }'],
+    ['- interface: eth0\n- interface: eth1', '- link: eth0\n- link: eth1'],
+    ['a: { command: pg_isready -q, user: pg }', 'a: { command: [runuser, -u, pg, --, pg_isready, -q] }'],
     ['- lvm: vg0', 'lvm: { device: "/dev/vg0/*", count: 1 }'],
     [
       'db:\n  healthcheck:\n    test: [CMD, pg_isready, -q]\n    interval: 5s\n    timeout: 3s\n    retries: 5',
@@ -147,12 +188,41 @@ test.each([
 });
 
 test.each([
-  ['- { name: a, service: iscsid, state: started }', 'add `start: true`'],
-  ['a: { iscsi: any, portal: "10.9.0.1:3260" }', 'add an entry with `tcp`'],
+  ['- { name: a, service: iscsid, state: started }', 'leave out `start`'],
+  ['a: { iscsi: any, host: 10.9.0.1 }', 'cannot choose one'],
+  ['a: { multipath: mpatha, min_paths: 2 }', '`a: { device: /dev/mapper/mpatha }`; one working path is enough'],
+  ['- { url: "https://bmc/", validate_certs: false }', '`- http: "https://bmc/"`; muster always verifies'],
+  ['a: { interface: bond0, mtu: 9000 }', '`link` has no field `mtu`; to check what no kind covers'],
+  ['a: { iscsi: any, lun: 0 }', '`iscsi` has no field `lun`'],
+  ['a: { command: [x], env: { A: b } }', '`env, NAME=VALUE`'],
+  ['a: { address: 10.0.0.1, interface: bond0 }', 'is met on any interface'],
+  ['- nfs: nas:/export', '`tcp` checks only the server'],
+  ['a: { quorum: true }', '`stack: { requireQuorum: true }`'],
+  ['a: { tcp: "a:1", enabled: false }', 'put `#` before its lines'],
+  ['a: { tcp: "a:1", skip: true }', 'put `#` before its lines'],
+  ['a: { host: a, port: 1, timeout: 3min }', 'unless you add `required: false`'],
+  ['a: { ceph: healthy }', '`command: [PROGRAM, ARGUMENT]`'],
   ['a: { mount: /a, source: "nas:/a" }', 'belongs in /etc/fstab'],
   ['a: { mount: /a, start: true }', '`unit: srv-data.mount`'],
   ['a: { http: "https://bmc/", insecure: true }', '`ca: FILE`'],
   ['- sleep: 30', '`stable: 30s`'],
 ])('the hint for %j says how to keep the meaning', (typed, words) => {
   expect(read(under(typed)).diagnostics?.[0]?.hint).toContain(words);
+});
+
+test.each([
+  'a: { mountpoint: /a, state: absent }',
+  'a: { mountpoint: /a, b: { mount: /b } }',
+  'a: { nic: eth0, before: b }',
+  'a: { stopped: a.service }',
+  'a: { tcp: "a:1", open: false }',
+  'a: { udp: "a:123" }',
+])('no hint leaves out a field that decides the meaning: %j', typed =>
+  expect(read(under(typed)).diagnostics?.[0]?.hint ?? '').not.toContain('write this entry'),
+);
+
+test('the version of a file that begins with `---` belongs below that line', () => {
+  expect(read('---\nprerequisites: [a]\n').diagnostics).toMatchObject([
+    { hint: 'add the line `version: 1` below `---`' },
+  ]);
 });

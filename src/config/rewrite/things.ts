@@ -1,0 +1,77 @@
+/** Says how muster waits for things that have no kind of their own, such as a ZFS pool or a container. */
+import { unitType } from '../../systemd/unit-name.ts';
+import { wordOf, type Fields } from '../plain.ts';
+import { fromText, type Remarks } from './bare-value.ts';
+
+interface Thing {
+  readonly keys: RegExp;
+  readonly as: (subject: string, remarks: Remarks) => Fields | undefined;
+  readonly remark?: string;
+}
+
+const device = (folder: string) => (name: string) => ({ device: name.startsWith('/') ? name : `${folder}${name}` });
+const program =
+  (...words: string[]) =>
+  (name: string) => ({ command: [...words, name] });
+const server =
+  (port: number): Thing['as'] =>
+  (text, remarks) =>
+    /^[\w.-]+$/.test(text) ? { tcp: `${text}:${port}` } : fromText(text, 'server', remarks);
+
+const things: readonly Thing[] = [
+  {
+    keys: /^drbd$/,
+    as: name => ({ device: name.startsWith('/') ? name : `/dev/drbd/by-res/${name}/0` }),
+    remark: 'if the cluster manages DRBD, name the disk under it instead, which `drbdadm sh-ll-dev all` prints',
+  },
+  {
+    keys: /^(lvm|lv|vg|volume_?group|logical_?volume)$/i,
+    as: name => (name.includes('/') ? device('/dev/')(name) : { device: `/dev/${name}/*`, count: 1 }),
+    remark: 'if the cluster activates the volume, name the disk under it instead',
+  },
+  {
+    keys: /^(zfs|zpool)$/,
+    as: program('zfs', 'list'),
+    remark: 'if the cluster imports the pool, name the disks under it instead',
+  },
+  { keys: /^(multipath|mpath|luks|crypt|cryptsetup)$/, as: device('/dev/mapper/') },
+  { keys: /^(md|mdadm|mdraid|raid)$/, as: device('/dev/') },
+  { keys: /^uuid$/i, as: device('/dev/disk/by-uuid/') },
+  { keys: /^wwid$/i, as: device('/dev/disk/by-id/dm-uuid-mpath-') },
+  { keys: /^nfs$/, as: server(2049) },
+  { keys: /^(qnetd|qdevice)$/, as: server(5403) },
+  { keys: /^portal$/, as: server(3260) },
+  {
+    keys: /^sysctl$/,
+    as: name => ({ path: `/proc/sys/${name.replaceAll('.', '/')}` }),
+    remark: 'for its value, add `contains`',
+  },
+  { keys: /^process$/, as: program('pgrep', '-x') },
+  { keys: /^(docker|container)$/, as: program('docker', 'top') },
+  { keys: /^podman$/, as: program('podman', 'top') },
+  { keys: /^(module|kmod|kernel[-_]?module)$/i, as: name => ({ path: `/sys/module/${name.replaceAll('-', '_')}` }) },
+];
+
+export const isThing = (key: string): boolean => things.some(({ keys }) => keys.test(key));
+
+/** These say that a thing should be there, but not which one. */
+const noSubject = /^(|true|false|yes|no|running|started|active|enabled|connected|online|up|any|all)$/i;
+
+/** Returns the prerequisite for `key: subject`, followed by those fields of `rest` that it does not cover. */
+export function fromThing(key: string, subject: string, remarks: Remarks, rest: Fields = {}): Fields | undefined {
+  if (key === 'network' && /^(true|yes|up|online)$/.test(subject)) return { unit: 'network-online.target', ...rest };
+  const { lv, ...beside } = rest;
+  if (key === 'vg' && lv !== undefined) return fromThing('lv', `${subject}/${wordOf(lv)}`, remarks, beside);
+
+  const thing = things.find(({ keys }) => keys.test(key));
+  if (!thing || noSubject.test(subject) || unitType(subject) !== undefined) return undefined;
+  if (thing.remark !== undefined) remarks.add(thing.remark);
+
+  const { state, ...others } = rest;
+  if (key === 'drbd' && /^connected$/i.test(wordOf(state))) {
+    remarks.add('one node can start alone only with `required: false`');
+    return { command: ['drbdadm', 'cstate', subject], contains: '^Connected', ...others };
+  }
+  const fields = thing.as(subject, remarks);
+  return fields && { ...fields, ...rest };
+}

@@ -1,0 +1,60 @@
+/** Translates the keys of other tools that say which state is wanted, or what happens without it. */
+import { plainWord } from '../other-words.ts';
+import { wordOf, type Fields, type Plain } from '../plain.ts';
+import type { Remarks } from './bare-value.ts';
+
+export const isOff = (value: Plain | undefined): boolean => /^(false|no|off)$/i.test(wordOf(value));
+
+const counting = /^(retries|tries|attempts|maxattempts|(failure|success)threshold|startperiod|initialdelay(seconds)?)$/;
+
+const unitKeys = ['unit', 'service', 'systemd', 'daemon'];
+
+export function withoutStates(fields: Fields, remarks: Remarks): Fields {
+  const pairs = Object.entries(fields).flatMap(([key, value]): [string, Plain][] => {
+    const word = plainWord(key);
+    if (counting.test(word))
+      remarks.add(
+        `\`${key}\` is not needed, because muster checks until it is met, or with \`required: false\` until \`timeout\``,
+      );
+    if (word === 'state' && value === 'started' && unitKeys.some(each => each in fields)) {
+      remarks.add('to wait for the unit without starting it, leave out `start`');
+      return [['start', true]];
+    }
+    if (counting.test(word) || /^(become|register|changedwhen)$/.test(word)) return [];
+    return Object.entries(requirementIn(word, value) ?? stateIn(word, value) ?? { [key]: value });
+  });
+  return Object.fromEntries(pairs);
+}
+
+/** Translates `on_timeout: continue`, `optional: true` and the like into `required`. */
+export function requirementIn(word: string, value: Plain): Fields | undefined {
+  if (/^(optional|ignoreerrors?|ignorefailures?|continueon\w+|allowfailure|nofail)$/.test(word))
+    return { required: isOff(value) };
+  if (!/^on(timeout|failure|fail|error)$/.test(word)) return undefined;
+  if (/^(continue|ignore|skip|warn|proceed|start)$/.test(wordOf(value))) return { required: false };
+  return /^(fail|abort|stop|wait|block)$/.test(wordOf(value)) ? { required: true } : undefined;
+}
+
+const states: Readonly<Record<string, Fields>> = {
+  started: {},
+  running: {},
+  present: {},
+  mounted: {},
+  up: {},
+  stopped: { state: 'inactive' },
+  absent: { absent: true },
+  service_started: {},
+  service_healthy: {},
+  service_completed_successfully: { state: 'finished' },
+};
+
+function stateIn(word: string, value: Plain): Fields | undefined {
+  const text = wordOf(value);
+  if (word === 'state' || word === 'condition') return Object.hasOwn(states, text) ? states[text] : undefined;
+  if (word === 'timeout' && /^(infinity|infinite|never|none|forever|0|-1)$/.test(text)) return {};
+  if (!/^(true|false|yes|no)$/.test(text)) return undefined;
+  if (!isOff(value))
+    return /^(exists|running|enabled|active|up|carrier|reachable|resolvable|listening)$/.test(word) ? {} : undefined;
+  if (word === 'running') return states['stopped'];
+  return word === 'exists' ? states['absent'] : undefined;
+}
