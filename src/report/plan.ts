@@ -160,6 +160,7 @@ export function flagsOf(one: PlannedPrerequisite, deadline: Milliseconds): strin
     implicit && 'added by muster',
     stable > 0 && `stable for ${formatDuration(stable)}`,
     required && !implicit && timeout < deadline && `by hand at most ${formatDuration(timeout)}`,
+    !required && Number.isFinite(timeout) && timeout > deadline && 'deadline ends the wait before its timeout',
   );
 }
 

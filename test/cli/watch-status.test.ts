@@ -1,4 +1,5 @@
 import { expect, test, vi } from 'vitest';
+import { hour, san, stuckFor } from '../report/support/stuck-boot.ts';
 import type { CliNode, NodeOptions } from './support/node.ts';
 import { node } from './support/node.ts';
 
@@ -114,4 +115,21 @@ test.each([
   const { code, err } = await node({ file }).run('status', '--watch', option);
   expect(code).toBe(2);
   expect(err).toContain(says);
+});
+
+test('in a stuck boot it counts from the first attempt', async () => {
+  const boot = await stuckFor(3 * hour);
+  const run = await boot.begin('up');
+  await boot.world.host.clock.advance(60_000);
+  const watch = await boot.begin('status', '--watch');
+  await vi.dynamicImportSettled();
+  const { stop } = boot.world;
+  await boot.world.host.clock.advance(1000);
+  expect(watch.out).toMatch(/^in progress for 3h 1min on n1/);
+  boot.world.host.network.set(san, 'open');
+  await run.end();
+  await boot.world.host.clock.advance(5000);
+  expect(watch.out).toMatch(/READY on n1.*waited: +3h 1min for san/s);
+  stop?.request('SIGINT');
+  await watch.end();
 });

@@ -185,3 +185,9 @@ services: [{ unit: corosync, requires: [ring0] }, pacemaker, { unit: pcsd, requi
     [['shared', 'ring0'], 600_000],
   ]);
 });
+
+test('it says why an optional entry gets less time than its timeout', () => {
+  const late = 'prerequisites: { a: { path: /a, timeout: 1h, required: false } }';
+  const text = renderPlan(planRun(config(late)), [], style);
+  expect(text).toMatch(/at most 10min\n.*\(optional, deadline ends the wait before its timeout\)/);
+});

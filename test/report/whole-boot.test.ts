@@ -284,3 +284,14 @@ test('the node publishes its wait for muster status --cluster', async () => {
   await boot.run('up');
   expect(written).toContain('muster-waited --update 3h for san, until san was met, and muster continued by itself');
 });
+
+test('a boot with two causes names each with its own time', async () => {
+  const boot = stuckBoot('', '  data: { path: /srv/data, after: san }\n');
+  const { clock, files, network } = boot.world.host;
+  clock.schedule(3 * hour, () => files.put('/srv/data'));
+  clock.schedule(2 * hour, () => network.set(san, 'open'));
+  while ((await boot.run('up')).code === 124) await clock.advance(1000);
+  expect(flat((await boot.run('report')).out)).toMatch(
+    /^READY after 3h on .* 2h for san: .*; then (1h|59min \d+s) for data: .* until: data was met/,
+  );
+});

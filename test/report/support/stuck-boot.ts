@@ -12,14 +12,17 @@ export interface StuckBoot extends CliNode {
   byHand(...argv: string[]): Promise<Ended>;
 }
 
-export function stuckBoot(more: string = ''): StuckBoot {
+export function stuckBoot(more: string = '', otherEntries: string = ''): StuckBoot {
   const statusLines: string[] = [];
   let trigger: 'boot' | 'manual' = 'boot';
   const system: Partial<System> = {
     identity: () => ({ host: 'n1', bootId, trigger, pid: 400, version: '0.1.0' }),
     notify: ([status = '']) => Promise.resolve(void statusLines.push(status)),
   };
-  const one = node({ file: `version: 1\ndeadline: 30s\nprerequisites: { san: { tcp: "${san}" } }\n${more}`, system });
+  const one = node({
+    file: `version: 1\ndeadline: 30s\n${more}prerequisites:\n  san: { tcp: "${san}" }\n${otherEntries}`,
+    system,
+  });
   one.world.host.network.set(san, 'refused');
   one.world.host.files.put('/proc/400/cmdline', { text: '/usr/sbin/muster\0up\0' });
 
