@@ -62,7 +62,7 @@ export function rewriteEntry({ key, value }: Entry, item: Node | undefined, wher
 }
 
 /** "Did you mean" is the shorter hint for a key that is only misspelt. */
-function onlyRenamesKeys(value: Node, { meant: [first, second] }: Rewritten): boolean {
+function onlyRenamesKeys(value: Node, { meant: [first, second], remarks }: Rewritten): boolean {
   const typed = plainOf(value);
   if (!first || second || !isFields(typed) || entryOf(value, '<<') || 'host' in typed) return false;
 
@@ -70,7 +70,7 @@ function onlyRenamesKeys(value: Node, { meant: [first, second] }: Rewritten): bo
   const kind = renamed.find(isKind);
   const isMisspelt = Object.keys(typed).some(key => kindMeantBy(key) === kind);
   // An unknown kind hides the problems of the other keys.
-  if (kind !== undefined && (renamed.length > 1 || !isMisspelt)) return false;
+  if (kind !== undefined && (renamed.length > 1 || remarks.size > 0 || !isMisspelt)) return false;
   return isDeepStrictEqual(Object.values(typed), Object.values(first.fields));
 }
 

@@ -19,7 +19,7 @@ const needlessKeys: readonly { readonly keys: RegExp; readonly kind: KindKey; re
   {
     keys: /^start$/,
     kind: 'mount',
-    hint: 'to have muster mount it, name its unit in place of `mount`, such as `unit: srv-data.mount` for /srv/data',
+    hint: 'to have muster mount it, name its unit in place of `mount`, such as `{ unit: srv-data.mount, start: true }` for /srv/data',
   },
   {
     keys: /^(insecure|allow-insecure|validate_certs|verify|(tls|ssl)_?[vV]erify|skip_?[vV]erify)$/,

@@ -66,7 +66,8 @@ function secondCheck(kind: KindKey, rest: Fields, remarks: Remarks): { check: Fi
     const wanted = [...ownKeys(other), ...(kinds[other].polled === false ? [] : pollingKeys)];
     const [, remaining] = split(rest, each => each === key);
     const [itsFields, others] = split(remaining, each => isAmong(each, wanted) && !isAmong(each, known));
-    remarks.add(needlessHint(key, [kind]) ?? 'muster checks each part by itself');
+    const limit = needlessHint(key, [kind]);
+    if (limit !== undefined) remarks.add(limit);
     return { check: fromFields({ ...typed, ...itsFields }, remarks), others };
   }
   return undefined;
