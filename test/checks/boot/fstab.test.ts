@@ -17,6 +17,9 @@ it.each<[string, string, Setup]>([
   ['a typo for bind', stops, line('/a /srv/a none bnid')],
   ['a missing image', stops, line('/root/a.iso /mnt iso9660 loop')],
   ['a missing disk that another unit wants', 'starts', line('/dev/sdx /srv/a xfs x-systemd.wanted-by=a.service')],
+  ['an image that is there', 'starts', line('/root/a.iso /mnt iso9660 loop', { '/root/a.iso': '' })],
+  ['a missing disk', stops, line('/dev/sdx /srv/a xfs defaults')],
+  ['one that local-fs.target requires', stops, line('/dev/sdx /srv/a xfs x-systemd.required-by=local-fs.target')],
   ['a device of the cluster', stops, line('/dev/drbd0 /srv/a ext4 defaults', drbd)],
   [
     'a new disk that no boot has mounted',

@@ -13,6 +13,17 @@ export const roleCases: Case[] = [
     found: ['daemon-unlisted error: pacemaker.service is enabled, but `services` leaves it out'],
   },
   {
+    when: 'services leaves out the enabled daemons of both roles',
+    file: 'services: [corosync]',
+    units: {
+      'pacemaker.service': { unitFileState: 'enabled' },
+      'pacemaker_remote.service': { unitFileState: 'enabled' },
+    },
+    found: [
+      'daemon-unlisted error: pacemaker.service and pacemaker_remote.service are enabled, but `services` leaves them out',
+    ],
+  },
+  {
     when: 'the quorum provider is misspelt',
     files: { '/etc/corosync/corosync.conf': 'quorum {\n  provider: corosync_votquorum\n}\n' },
     found: ['quorum-provider error: corosync_votquorum … corosync does not start'],

@@ -16,6 +16,8 @@ const saved = (stdout: string, running = open): Setup => ({
 });
 const rule = (source: string): Setup =>
   saved(zone('public', `rule family="ipv4" source address="${source}" port port="5405" protocol="udp" accept`));
+const rich = (words: string, services = 'ssh'): Setup =>
+  saved(zone('public', `services: ${services}\n  rule ${words}`));
 const blocks = 'firewall-not-saved';
 
 it.each<[string, string, Setup]>([
@@ -28,6 +30,12 @@ it.each<[string, string, Setup]>([
   ['the interface in another zone', blocks, saved(open + zone('dmz', 'interfaces: eth0'))],
   ['a rich rule for the peer', 'starts', rule('10.77.0.12')],
   ['a rich rule for another host', blocks, rule('10.77.0.13')],
+  ['a rich rule with the service', 'starts', rich('service name="high-availability" accept')],
+  ['a rich rule for all of UDP', 'starts', rich('protocol value="udp" accept')],
+  ['a rich rule for this node', 'starts', rich('destination address="10.77.0.0/24" accept')],
+  ['a rich rule for IPv6', blocks, rich('family="ipv6" service name="high-availability" accept')],
+  ['a rich rule that only logs', blocks, rich('protocol value="udp" log')],
+  ['the service, but a rule against the peer', blocks, rich('source address="10.77.0.12" drop', 'high-availability')],
   ['a set of sources', 'unknown', saved(closed + zone('trusted', 'sources: ipset:nodes'))],
 ])('saved zones with %s: %s', async (_, answer, setup) => {
   expect(await answerOf(merged(ring, setup))).toBe(answer);

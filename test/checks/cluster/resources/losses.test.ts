@@ -42,3 +42,11 @@ test('takes it for no answer if the scheduler leaves a resource on this node', a
   const asked = askLosses({ losesQuorum: false, timeout: 1000 }, host, new AbortController().signal);
   expect(await host.clock.run(asked)).toEqual({ reason: 'the scheduler plans no stop of app on this node' });
 });
+
+test('takes it for no answer if the CIB cannot be read', async () => {
+  const host = createVirtualHost();
+  predict(host.commands, { resources: service('app'), shown: here }, {});
+  host.commands.answer(['cibadmin', '--query'], { exitCode: 102 });
+  const asked = askLosses({ losesQuorum: false, timeout: 1000 }, host, new AbortController().signal);
+  expect(await host.clock.run(asked)).toEqual({ reason: 'cibadmin does not answer' });
+});
