@@ -41,7 +41,7 @@ const faults: readonly Fault[] = [
   { title: 'a prerequisite that stays away', onDisk: 'rmdir /mnt', repair: 'mkdir /mnt; systemctl start muster', says: /\/mnt does not exist/ },
 ];
 
-const slow = { timeout: 900_000 };
+const slow = { timeout: 1_800_000 };
 let lab: Lab;
 let n1: LabNode;
 let n2: LabNode;

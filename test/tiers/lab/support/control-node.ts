@@ -52,7 +52,8 @@ export async function rollOut(lab: Lab, inventory: Inventory, ...options: readon
   const file = `${home}/inventory.json`;
   await writeFile(lab.box.path(file), JSON.stringify({ cluster: { hosts: Object.fromEntries(hosts) } }));
   const argv = ['env', ...environment, 'ansible-playbook', '--inventory', file, ...options, playbook];
-  const result = await lab.box.run(argv, { timeout: 300_000 });
+  // On a busy machine, a rollout that reboots two nodes takes more than five minutes.
+  const result = await lab.box.run(argv, { timeout: 900_000 });
   if (!result.stdout.includes('PLAY RECAP'))
     throw new Error(`ansible-playbook did not come to its end:\n${result.stderr}\n${result.stdout}`);
   const recap = [...result.stdout.matchAll(/^(?<node>\w+) +: ok=.* changed=(?<changed>\d+) /gm)];
