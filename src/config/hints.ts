@@ -71,7 +71,7 @@ export function adviceForKind(word: string): string | undefined {
     return `put a \`:\` and a space after the kind: \`${kind}: ${rest.join(':').trim() || '…'}\``;
   if (isSleep(word)) return noSleep;
   if (word === 'quorum')
-    return 'quorum comes only after corosync has started; remove this entry, and write `stack: { requireQuorum: true }` beside `prerequisites`';
+    return 'remove this entry, because quorum comes only after corosync has started; `stack: { requireQuorum: true }` waits for it, but is not for clusters with `two_node` or `wait_for_all`';
   if (/^(process|package|user|group)$/.test(word))
     return 'name its service with `unit`, or test it with a program, as in `command: [pgrep, -x, NAME]`';
   if (Object.hasOwn(serviceFields.shape, word))

@@ -39,7 +39,11 @@ const things: readonly Thing[] = [
   { keys: /^uuid$/i, as: device('/dev/disk/by-uuid/') },
   { keys: /^wwid$/i, as: device('/dev/disk/by-id/dm-uuid-mpath-') },
   { keys: /^nfs$/, as: server(2049) },
-  { keys: /^(qnetd|qdevice)$/, as: server(5403) },
+  {
+    keys: /^(qnetd|qdevice)$/,
+    as: server(5403),
+    remark: 'add `required: false`, or the third site decides whether this node starts',
+  },
   { keys: /^portal$/, as: server(3260) },
   {
     keys: /^sysctl$/,
