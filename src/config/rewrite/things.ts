@@ -44,7 +44,11 @@ const things: readonly Thing[] = [
     as: server(5403),
     remark: 'add `required: false`, or the third site decides whether this node starts',
   },
-  { keys: /^portal$/, as: server(3260) },
+  {
+    keys: /^portal$/,
+    as: server(3260),
+    remark: 'with multipath, leave the portal out, or one dead path keeps this node down',
+  },
   {
     keys: /^sysctl$/,
     as: name => ({ path: `/proc/sys/${name.replaceAll('.', '/')}` }),

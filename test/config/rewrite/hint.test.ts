@@ -213,6 +213,7 @@ test.each([
   ['- nfs: nas:/export', '`tcp` checks only the server'],
   ['a: { quorum: true }', '`stack: { requireQuorum: true }` waits for it, but is not for clusters with `two_node`'],
   ['a: { qnetd: third }', 'add `required: false`'],
+  ['a: { iscsi: any, portal: 10.9.0.1 }', 'one dead path keeps this node down'],
   ['a: { tcp: "a:1", enabled: false }', 'put `#` before its lines'],
   ['a: { tcp: "a:1", skip: true }', 'put `#` before its lines'],
   ['a: { host: a, port: 1, timeout: 3min }', 'unless you add `required: false`'],
