@@ -6,7 +6,8 @@ import { fieldNames } from '../habits.ts';
 import { plainWord } from '../other-words.ts';
 import { isFields, wordOf, type Fields, type Plain } from '../plain.ts';
 import { fromText, severalIn, type Remarks } from './bare-value.ts';
-import { fromFields, isKind, kindMeantBy } from './other-tools.ts';
+import { isKind, kindMeantBy } from './keys.ts';
+import { fromFields } from './other-tools.ts';
 import { fromThing } from './things.ts';
 
 /** One prerequisite in muster's form. It has no name if the person gave none. */

@@ -9,7 +9,7 @@ import { isFields, oneLineOf, pairsOf, plainOf, type Fields, type Plain } from '
 import { entriesOf, entryOf, isNothing, type Entry, type Node } from '../yaml.ts';
 import type { Remarks } from './bare-value.ts';
 import { meantByEntry, meantByItem, type Meant } from './entries.ts';
-import { isKind, kindMeantBy } from './other-tools.ts';
+import { isKind, kindMeantBy } from './keys.ts';
 
 /** The place that the rewritten prerequisites must fit into. */
 export interface Surrounding {

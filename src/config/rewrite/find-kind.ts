@@ -1,0 +1,67 @@
+/** Finds the kind of a prerequisite that names it in the way of another tool. */
+import { hostAndPort } from '../../kinds/network.ts';
+import { wordOf, type Fields } from '../plain.ts';
+import { fromText, type Remarks } from './bare-value.ts';
+import { commonKeys, isAmong, isKind, kindMeantBy, pollingKeys, renamed, split } from './keys.ts';
+import { fromThing } from './things.ts';
+import { isOff } from './wanted-state.ts';
+
+/** Ansible calls a mount point `path`, but that kind would be met by the empty folder. */
+export function asMountPoint(fields: Fields): Fields {
+  const { mounted, ...rest } = fields;
+  const isMounted = rest['state'] === 'mounted' || (mounted !== undefined && !isOff(mounted));
+  return isMounted && 'path' in rest && !('mount' in rest) ? renamed(rest, 'path', 'mount') : fields;
+}
+
+/** Gives the fields a kind, if they name one in another way. */
+export function withKind(typed: Fields, remarks: Remarks): Fields {
+  const fields = withTarget(withoutTypeKey(typed));
+  if (Object.keys(fields).some(isKind)) return fields;
+
+  if (/^iqn\.\d/.test(wordOf(fields['target']))) return renamed(fields, 'target', 'iscsi');
+  for (const [key, value] of Object.entries(fields)) {
+    const rest = Object.fromEntries(Object.entries(fields).filter(([other]) => other !== key));
+    const thing = fromThing(key, wordOf(value), remarks, rest);
+    if (thing) return thing;
+    if (key === 'host') return { ping: value, ...rest };
+    const kind = commonKeys.includes(key) ? undefined : kindMeantBy(key);
+    if (kind) return renamed(fields, key, kind);
+  }
+  return byValue(fields, remarks);
+}
+
+/** A key such as `stopped` or `udp` would lose its meaning if only its value counted. */
+const plainKey = /^(?!no|un|absent|missing|stop|inactive|conflict|before|udp)[\w-]+$/i;
+
+/** Guesses the kind from the value of the one unknown key, as in `storage: /dev/sdb`. A plain word proves nothing. */
+function byValue(fields: Fields, remarks: Remarks): Fields {
+  const [shared, unknown] = split(fields, key => isAmong(key, [...commonKeys, ...pollingKeys]));
+  const [[key, value] = ['', null], ...more] = Object.entries(unknown);
+  const isTelling = more.length === 0 && plainKey.test(key) && /^\S*[/:.]\S+$/.test(wordOf(value));
+  const guess = isTelling ? fromText(wordOf(value), key, remarks) : undefined;
+  return guess ? { ...guess, ...shared } : fields;
+}
+
+/** Turns `type: mount, path: /srv` into `mount: /srv`. */
+function withoutTypeKey(fields: Fields): Fields {
+  const key = ['kind', 'type'].find(each => kindMeantBy(wordOf(fields[each])) !== undefined);
+  const subject = ['path', 'target', 'url', 'host', 'address', 'value', 'name'].find(each => each in fields);
+  if (key === undefined || subject === undefined) return fields;
+
+  const { [key]: word, ...rest } = fields;
+  const kind = kindMeantBy(wordOf(word)) ?? subject;
+  // `path` has a `type` of its own, such as `file` or `socket`.
+  const isOwnType = key === 'type' && subject === 'path' && ['path', 'unix'].includes(kind);
+  return isOwnType ? fields : renamed(rest, subject, kind);
+}
+
+/** Joins a host and a port that stand in two keys. */
+function withTarget(fields: Fields): Fields {
+  const { port, ...rest } = fields;
+  if (!/^\d+$/.test(wordOf(port))) return fields;
+  const key = ['tcp', 'host', 'hostname', 'server', 'address', 'ip'].find(each => typeof rest[each] === 'string');
+  if (key === undefined) return Object.keys(rest).some(isKind) ? fields : { tcp: `127.0.0.1:${wordOf(port)}`, ...rest };
+
+  const host = wordOf(rest[key]).replace(new RegExp(`^([^:]+):${wordOf(port)}$`), '$1');
+  return renamed({ ...rest, [key]: hostAndPort({ host, port: Number(port) }) }, key, 'tcp');
+}
