@@ -49,7 +49,7 @@ export const command = polledKind({
   key: 'command',
   metWhen: 'the command exits with 0, or with `exit:`, and its output matches `contains:`',
   schema,
-  describe: ({ command }) => `command ${shorten(shownCommand(command), 80)}`,
+  describe: ({ command }) => `command ${shownCommand(command)}`,
   conceal: settings => concealed(settings, { command: programOnly(settings.command) }),
   afterReboot: (_settings, node) => byLastBoot(node, 'muster cannot tell what its command depends on', [unitFolder]),
   poll: (settings, ports) => ({ look: signal => look(settings, ports, signal), tryTimeout: settings.tryTimeout }),
@@ -65,6 +65,9 @@ function programOnly([first, ...rest]: readonly [string, ...string[]]): readonly
   return rest.length === 0 ? [program] : [program, placeholder];
 }
 
+/** People paste the command of a message, so only a whole script is cut. */
+const longestShown = 200;
+
 /** Returns the command without its secrets, and quoted so that a shell would pass the same arguments. */
 function shownCommand(command: readonly string[]): string {
   const shown = redactWords(command).map((word, index) => {
@@ -73,7 +76,7 @@ function shownCommand(command: readonly string[]): string {
     const bare = index === 0 ? own : own.replaceAll(/[=,+%]/g, 'x');
     return shellQuote(bare) === bare ? word : shellQuote(word);
   });
-  return shown.join(' ');
+  return shorten(shown.join(' '), longestShown);
 }
 
 function badCommand(input: unknown): string {
@@ -88,7 +91,7 @@ async function look(settings: Settings, { commands }: Ports, signal: AbortSignal
   // The administrator's command runs outside the systemd sandbox of muster's own service. Inside it, a command that
   // passes in a shell could fail at boot.
   const result = await commands.run(real.command, { timeout: tryTimeout, signal, outside: true });
-  const name = shorten(shownCommand(command), 40);
+  const name = shownCommand(command);
   if (result.spawnError !== undefined) return notStarted(command[0], result.spawnError);
   if (result.timedOut) {
     return unmet(

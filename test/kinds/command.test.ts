@@ -39,6 +39,18 @@ it.each([
   expect(describeSpec(specOf('command', { ...check, command }))).toBe(`command ${shown}`);
 });
 
+it('a long command stays whole, so that it can be pasted', async () => {
+  const line = 'pg_isready --host=database.storage.example.org --port=5432 --dbname=orders --timeout=3 --quiet';
+  const command = ['pg_isready', ...line.split(' ').slice(1)] as const;
+  const spec = specOf('command', { ...check, command });
+  const world = createWorld();
+  world.commands.answer(command, { exitCode: 2 });
+  const recorder = await record(conditionOf(spec, polling, world), world);
+
+  expect(describeSpec(spec)).toBe(`command ${line}`);
+  expect(recorder.last.reason).toBe(`${line} exited with 2`);
+});
+
 describe('command', () => {
   it.each([
     [{ command: ['a', 'b'] }, { ...check, command: ['a', 'b'], tryTimeout: 10_000 }],
