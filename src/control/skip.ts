@@ -5,6 +5,7 @@ import type { Milliseconds } from '../lib/duration.ts';
 import { printable } from '../lib/terminal-text.ts';
 import { joinNames, messageOf } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
+import { outcomeWords } from '../report/phrases/outcome.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
 import { parseSkips, skipFileName, writeSkips, type RunKey } from '../report/skip-file.ts';
 import { readLiveRun } from '../status/live-run.ts';
@@ -31,7 +32,9 @@ export async function findCurrentRun(caller: Operator): Promise<{ report: Report
   const live = await readLiveRun(caller);
   if (live?.running) return { report: live.report, key: { pid: live.running.pid, startedAt: live.report.startedAt } };
 
-  const last = live?.report.outcome ? `the last one ended ${live.report.outcome}` : 'none is recorded in this boot';
+  const last = live?.report.outcome
+    ? `the last one ended ${outcomeWords(live.report)}`
+    : 'none is recorded in this boot';
   throw new UserError('no-run', { last, name: 'NAME' });
 }
 
@@ -132,8 +135,9 @@ function settledText({ name, state }: ReportedPrerequisite): string {
   return `${name} is optional, and the run has stopped waiting for it`;
 }
 
-export function describeRun({ outcome, reason, prerequisites }: Report): string {
-  if (outcome !== null) return `the run has ended ${outcome}: ${reason}`;
+export function describeRun(report: Report): string {
+  const { outcome, reason, prerequisites } = report;
+  if (outcome !== null) return `the run has ended (${outcomeWords(report)}): ${reason}`;
   const best = prerequisites.some(({ state }) => state === 'skipped')
     ? ', and the node will count as partly ready'
     : '';

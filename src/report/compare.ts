@@ -1,12 +1,11 @@
 /** Compares a run with others. It finds what became slower or faster than usual, and what else has changed. */
 import type { Outcome, Trigger } from '../engine/event.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { count, times } from '../lib/text.ts';
+import { differencesOf, inCodes, type Difference } from './differences.ts';
 import { runsOf, type KeptBoot, type KeptRun } from './kept-runs.ts';
 import { between, readyAfter, startedSomething } from './key-times.ts';
 import { isUsual, quartilesOf, type Quartiles } from './quartiles.ts';
-import type { Report, ReportedPrerequisite, ReportedService } from './report.ts';
-import { present } from './text/layout.ts';
+import type { Report } from './report.ts';
 import type { ShownReport } from './whole-boot.ts';
 
 export interface Comparison {
@@ -85,7 +84,7 @@ export function compare(
   const outcomes: Partial<Record<Outcome, number>> = {};
   for (const { report } of against) if (report.outcome) outcomes[report.outcome] = (outcomes[report.outcome] ?? 0) + 1;
 
-  const differences = differencesOf(run.report, against[0].report);
+  const differences = differencesOf(run.report, against[0].report, inCodes);
   return { run, against, leftOut, measures, differences, outcomes, outlier };
 }
 
@@ -129,70 +128,6 @@ function timesIn(runs: readonly KeptRun[]): (measure: Measure) => Milliseconds[]
   const keyOf = ({ phase, name }: Measure) => `${phase} ${name}`;
   const tables = runs.map(({ report }) => new Map(measuresOf(report).map(each => [keyOf(each), each.took])));
   return measure => tables.flatMap(table => table.get(keyOf(measure)) ?? []);
-}
-
-/** A change between two runs that is not a duration, such as a new prerequisite or another outcome. */
-export interface Difference {
-  readonly change: 'new' | 'gone' | 'changed';
-  readonly what: 'run' | 'prerequisite' | 'service' | 'finding';
-  /**
-   * The name of the prerequisite or unit, or the code of the finding. For a run it is the key that differs: `outcome`,
-   * `trigger`, `version` or `host`.
-   */
-  readonly name: string;
-  readonly detail: string;
-}
-
-function differencesOf(now: Report, before: Report): Difference[] {
-  /**
-   * Lists the prerequisites, services or other items that are new, changed or gone since the earlier run. For an item
-   * in both runs, the callback `changes` describes the differences.
-   */
-  function among<Item>(
-    what: Difference['what'],
-    itemsOf: (report: Report) => (readonly [name: string, detail: string, item: Item])[],
-    changes: (now: Item, before: Item) => string[] = () => [],
-  ): Difference[] {
-    const earlier = new Map(itemsOf(before).map(([name, , item]) => [name, item]));
-    const names = new Set(itemsOf(now).map(([name]) => name));
-    const gone = itemsOf(before).filter(([name]) => !names.has(name));
-
-    const others = itemsOf(now).flatMap(([name, detail, item]): Difference[] => {
-      const old = earlier.get(name);
-      if (old === undefined) return [{ change: 'new', what, name, detail }];
-      return changes(item, old).map(detail => ({ change: 'changed', what, name, detail }));
-    });
-    return [...others, ...gone.map(([name, detail]): Difference => ({ change: 'gone', what, name, detail }))];
-  }
-
-  const keys = ['outcome', 'trigger', 'version', 'host'] as const;
-  return [
-    ...among('run', run => keys.map(key => [key, '', run[key] ?? '']), changed),
-    ...among(
-      'prerequisite',
-      run => run.prerequisites.map(one => [one.name, `${one.text}: ${one.state}`, one]),
-      prerequisiteChanges,
-    ),
-    ...among('service', run => run.services.map(one => [one.unit, one.state, one]), serviceChanges),
-    ...among('finding', run => run.findings.map(one => [`${one.code}: ${one.message}`, one.severity, one])),
-  ];
-}
-
-function prerequisiteChanges(now: ReportedPrerequisite, before: ReportedPrerequisite): string[] {
-  const need = now.required !== before.required && (now.required ? 'now required' : 'no longer required');
-  const losses = now.lost !== before.lost && `lost ${times(now.lost)}, before ${before.lost}`;
-  return present(...changed(now.text, before.text), need, ...changed(now.state, before.state), losses);
-}
-
-function serviceChanges(now: ReportedService, before: ReportedService): string[] {
-  const [starts, earlier] = [now.attempts.length, before.attempts.length];
-  const attempts = starts !== earlier && starts + earlier >= 2 && `${count(starts, 'attempt')}, before ${earlier}`;
-  const how = ({ foundActive }: ReportedService) => (foundActive ? 'found running' : 'not found running');
-  return present(...changed(now.state, before.state), ...changed(how(now), how(before)), attempts);
-}
-
-function changed(now: string, before: string): string[] {
-  return now === before ? [] : [`${now}, before ${before}`];
 }
 
 /** The duration of one step of a run, such as the start of corosync, for comparison with other runs. */

@@ -2,6 +2,7 @@
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { count } from '../lib/text.ts';
 import { fewest, type Compared, type Comparison } from './compare.ts';
+import { differencesOf, inWords } from './differences.ts';
 import { describeBoot, shortId, type KeptRun } from './kept-runs.ts';
 import { reference } from './runs.ts';
 import { Page, timeCell, timed } from './text/layout.ts';
@@ -46,8 +47,9 @@ export function renderComparison(comparison: Comparison, options: TextOptions): 
   if (options.all) addTable(page, 'As usual', of('same', null), many);
   else if (same > 0) page.add('', `No notable difference: ${count(same, 'time')} (-v lists them)`);
 
+  const all = differencesOf(comparison.run.report, comparison.against[0].report, inWords);
   for (const title of ['New', 'Gone', 'Changed']) {
-    const differences = comparison.differences.filter(({ change }) => change === title.toLowerCase());
+    const differences = all.filter(({ change }) => change === title.toLowerCase());
     if (differences.length > 0) page.section(title);
     for (const { what, name, detail } of differences) {
       const first = what === 'run' ? `  ${name}: ` : `  ${what} ${page.clean(name)}: `;

@@ -80,7 +80,9 @@ prerequisites:
       └─ data    mount /srv/data                                    no limit at boot
          └─ aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa
             │    command /usr/bin/check 'word word word word word   at most 10min
-            │    word word word word word word word wor…
+            │    word word word word word word word word word word word word word
+            │    word word word word word word word word word word word word word
+            │    word word word word word wor…
             │    (optional)
             └─ bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb
                  tcp nas.example.com:2049 (also after data)         no limit at boot"
@@ -110,7 +112,8 @@ prerequisites:
       │            /scratch/slurm/state/of/the/controller/and/its/jobs (directory)
       └─ script    command /bin/sh -c                               no limit at boot
                    xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx
-                   xxx…"
+                   xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx
+                   xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx…"
   `);
 });
 

@@ -46,7 +46,7 @@ test.each([
     'ends before it has read the order',
     { after: ended },
     undefined,
-    'skip-refused: data: not skipped, because the run has ended late: prerequisite data was not met\n',
+    'skip-refused: data: not skipped, because the run has ended (timed out): prerequisite data was not met\n',
   ],
   [
     'has ended, and another one has begun',

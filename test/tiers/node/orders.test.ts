@@ -93,7 +93,7 @@ describe('orders to a run that waits', () => {
     expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/^DEGRADED /)]);
     expect((await node.exec(['test', '-e', '/run/muster/skip.json'])).exitCode).toBe(1);
     expect((await node.muster(['skip', 'san'])).stderr).toContain(
-      'no run is in progress (the last one ended degraded)',
+      'no run is in progress (the last one ended partly ready)',
     );
   });
 });

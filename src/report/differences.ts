@@ -1,0 +1,85 @@
+/** Finds what has changed between two runs, apart from their durations. */
+import { count, times } from '../lib/text.ts';
+import { outcomeWords } from './phrases/outcome.ts';
+import { stateWord } from './phrases/phase.ts';
+import type { Report, ReportedPrerequisite, ReportedService } from './report.ts';
+import { present } from './text/layout.ts';
+
+/** A change between two runs that is not a duration, such as a new prerequisite or another outcome. */
+export interface Difference {
+  readonly change: 'new' | 'gone' | 'changed';
+  readonly what: 'run' | 'prerequisite' | 'service' | 'finding';
+  /**
+   * The name of the prerequisite or unit, or the code of the finding. For a run it is the key that differs: `outcome`,
+   * `trigger`, `version` or `host`.
+   */
+  readonly name: string;
+  readonly detail: string;
+}
+
+/** Says how the outcome of a run and the state of a prerequisite are called. */
+interface Wording {
+  readonly outcome: (report: Report) => string;
+  readonly state: (prerequisite: ReportedPrerequisite) => string;
+}
+
+/** The JSON has codes, and the text has an administrator's words for them. */
+export const inCodes: Wording = { outcome: ({ outcome }) => outcome ?? '', state: ({ state }) => state };
+export const inWords: Wording = { outcome: outcomeWords, state: stateWord };
+
+export function differencesOf(now: Report, before: Report, { outcome, state }: Wording): Difference[] {
+  /**
+   * Lists the prerequisites, services or other items that are new, changed or gone since the earlier run. For an item
+   * in both runs, the callback `changes` describes the differences.
+   */
+  function among<Item>(
+    what: Difference['what'],
+    itemsOf: (report: Report) => (readonly [name: string, detail: string, item: Item])[],
+    changes: (now: Item, before: Item) => string[] = () => [],
+  ): Difference[] {
+    const earlier = new Map(itemsOf(before).map(([name, , item]) => [name, item]));
+    const names = new Set(itemsOf(now).map(([name]) => name));
+    const gone = itemsOf(before).filter(([name]) => !names.has(name));
+
+    const others = itemsOf(now).flatMap(([name, detail, item]): Difference[] => {
+      const old = earlier.get(name);
+      if (old === undefined) return [{ change: 'new', what, name, detail }];
+      return changes(item, old).map(detail => ({ change: 'changed', what, name, detail }));
+    });
+    return [...others, ...gone.map(([name, detail]): Difference => ({ change: 'gone', what, name, detail }))];
+  }
+
+  const keys = ['trigger', 'version', 'host'] as const;
+  return [
+    ...among('run', run => [['outcome', '', outcome(run)]], changed),
+    ...among('run', run => keys.map(key => [key, '', run[key]]), changed),
+    ...among(
+      'prerequisite',
+      run => run.prerequisites.map(one => [one.name, `${one.text}: ${state(one)}`, one]),
+      (one, old) => prerequisiteChanges(one, old, state),
+    ),
+    ...among('service', run => run.services.map(one => [one.unit, one.state, one]), serviceChanges),
+    ...among('finding', run => run.findings.map(one => [`${one.code}: ${one.message}`, one.severity, one])),
+  ];
+}
+
+function prerequisiteChanges(
+  now: ReportedPrerequisite,
+  before: ReportedPrerequisite,
+  state: Wording['state'],
+): string[] {
+  const need = now.required !== before.required && (now.required ? 'now required' : 'no longer required');
+  const losses = now.lost !== before.lost && `lost ${times(now.lost)}, before ${before.lost}`;
+  return present(...changed(now.text, before.text), need, ...changed(state(now), state(before)), losses);
+}
+
+function serviceChanges(now: ReportedService, before: ReportedService): string[] {
+  const [starts, earlier] = [now.attempts.length, before.attempts.length];
+  const attempts = starts !== earlier && starts + earlier >= 2 && `${count(starts, 'attempt')}, before ${earlier}`;
+  const how = ({ foundActive }: ReportedService) => (foundActive ? 'found running' : 'not found running');
+  return present(...changed(now.state, before.state), ...changed(how(now), how(before)), attempts);
+}
+
+function changed(now: string, before: string): string[] {
+  return now === before ? [] : [`${now}, before ${before}`];
+}
