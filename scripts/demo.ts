@@ -30,7 +30,7 @@ const units = ['srv-data.mount', 'corosync.service', 'pacemaker.service'];
 
 buildDebianTree(defaultSuite);
 const began = performance.now();
-await using lab = await Lab.create({ suite: defaultSuite });
+await using lab = await Lab.create({ suite: defaultSuite, ring: 'late' });
 const node = lab.node('n1');
 
 title(`A node with ${await systemOf(node)}, corosync, pacemaker and pcsd: /etc/muster/muster.yaml`);
