@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { chmod, chown, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { appendFile, chmod, chown, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { Box, type Bind } from './box.ts';
@@ -119,11 +119,19 @@ async function prepare(node: LabNode, nodes: number, quick: boolean): Promise<vo
   await node.write('/etc/hosts', hosts(nodes));
   await node.write('/etc/corosync/corosync.conf', corosyncConf(nodes));
   if (quick) await placeCib(node, quickCib);
+  // The benchmarks measure beside a pcsd as users have it.
+  if (process.env['VITEST'] !== undefined) await limitPcsdWorkers(node);
   await box.runChecked(['ip', 'netns', 'add', name]);
   await box.runChecked(['ip', '-n', name, 'link', 'set', 'lo', 'up']);
   const cable = ['type', 'veth', 'peer', 'name', 'host0', 'netns', name];
   await box.runChecked(['ip', 'link', 'add', `port-${name}`, ...cable]);
   await box.runChecked(['ip', 'link', 'set', `port-${name}`, 'master', 'switch', 'up']);
+}
+
+/** By default pcsd starts ten workers. They take 10 s of CPU at each start, so on a busy machine the start runs into its timeout. */
+async function limitPcsdWorkers(node: LabNode): Promise<void> {
+  const settings = await node.path('/etc/default/pcsd');
+  if (existsSync(settings)) await appendFile(settings, 'PCSD_WORKER_COUNT=1\n');
 }
 
 /** Gives a node that has never run a CIB to begin with. */

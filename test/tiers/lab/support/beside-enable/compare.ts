@@ -124,7 +124,11 @@ async function rest(node: LabNode, life: Life, event: Event): Promise<NodeState>
     return state.pending.length === 0 && isDeepStrictEqual(state, before) && state;
   };
   return await poll('it is at rest', patience, isAtRest, 200).catch(async (error: unknown) => {
-    throw new Error(`${String(error)}\n${state ? await tell(node, state) : ''}`, { cause: error });
+    if (state === undefined) throw error;
+    // The summary of a test run shows only the first line.
+    throw new Error(`${String(error)}; pending: ${state.pending.join(', ')}\n${await tell(node, state)}`, {
+      cause: error,
+    });
   });
 }
 
