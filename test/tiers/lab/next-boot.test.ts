@@ -20,7 +20,7 @@ interface Played {
 }
 
 /** `deadline` is that of the second boot. A short one only shows sooner that a node stays down. */
-async function play({ script, isOfDaemons }: Change, deadline: string): Promise<Played> {
+async function play({ script, isOfDaemons, boots = 1 }: Change, deadline: string): Promise<Played> {
   await using lab = await Lab.create({ daemons: isOfDaemons ? 'dummy-pcsd' : 'dummy' });
   const node = lab.node('n1');
   await setUpSite(node);
@@ -36,8 +36,11 @@ async function play({ script, isOfDaemons }: Change, deadline: string): Promise<
   const check = (await node.muster(['status', '--check'])).stdout;
 
   await node.execChecked(['sed', '-i', `s/^deadline:.*/deadline: ${deadline}/`, file]);
-  await reboot(node);
-  const cameBack = await comesBack(node);
+  let cameBack = true;
+  for (let boot = 0; cameBack && boot < boots; boot += 1) {
+    await reboot(node);
+    cameBack = await comesBack(node);
+  }
   return { nextBoot, check, cameBack, after: (await node.systemctl('show', '--property=StatusText', 'muster')).trim() };
 }
 

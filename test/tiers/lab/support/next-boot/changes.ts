@@ -7,6 +7,8 @@ export interface Change {
   readonly script: string;
   /** It touches the daemons, so the node has the real ones. */
   readonly isOfDaemons?: true;
+  /** The node stays down in some boots only, so it reboots up to this many times; default 1. */
+  readonly boots?: number;
   /** In the quick set too. */
   readonly quick?: true;
 }
@@ -140,6 +142,8 @@ export const harmful: readonly HarmfulChange[] = [
     title: 'corosync requires a unit that comes after pacemaker',
     script: `${dropIn('extra.service', '[Unit]\\nAfter=pacemaker.service')}; ${needs('extra.service')}`,
     code: 'would-not-start',
+    // systemd breaks the cycle by dropping any one of its jobs, and about every second choice lets the node start.
+    boots: 20,
   },
   {
     title: 'corosync requires a unit that has failed',
