@@ -57,7 +57,10 @@ beforeAll(async () => {
 beforeEach(async () => {
   round += 1;
   await configure(n2, database);
-  await sh(n2, 'until crm_mon -1 | grep -q "Online: . n1 n2"; do sleep 0.3; done; crm_resource --refresh');
+  await sh(n2, 'until crm_mon -1 | grep -q "Online: . n1 n2"; do sleep 0.3; done');
+  // The node that the last test repaired may still start its resources, and a failure would outlive a refresh in the middle of that.
+  await awaitIdle(n2);
+  await sh(n2, 'crm_resource --refresh');
   await awaitIdle(n2);
   for (const node of lab.nodes) await awaitObstacles(node);
   await eventually(() => expectService(n2));
