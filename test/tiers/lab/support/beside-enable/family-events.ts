@@ -33,6 +33,8 @@ const followAdviceToStop: Step = async (node, way) => {
 };
 
 const advisesCrmsh: Step = withMuster(async node => {
+  // Early in the boot muster.service is inactive too, because its job has not run yet.
+  await node.waitForBoot(patience);
   await poll(
     'muster has ended',
     patience,
