@@ -2,7 +2,8 @@
 import { rm } from 'node:fs/promises';
 import { describe, expect } from 'vitest';
 import { fallbackUnit, gateUnit, waitingTarget } from '../../../src/gate/units.ts';
-import { defaultSuite, isFull } from '../../harnesses/lab/debian-tree.ts';
+import { isFull, suites } from '../../harnesses/lab/debian-tree.ts';
+import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
 import { addUnit, awaitBootRun, deploy, dropIn, readReport } from '../lab/support/site.ts';
@@ -242,7 +243,9 @@ describe.concurrent('parking', () => {
   });
 
   // systemd has soft-reboot from version 254 on.
-  it.runIf(isFull && defaultSuite === 'trixie')('is forgotten at a soft-reboot', async ({ node }) => {
+  it.runIf(isFull && suites.includes('trixie'))('is forgotten at a soft-reboot', async () => {
+    await using lab = await Lab.create({ suite: 'trixie', daemons: 'dummy' });
+    const node = lab.node('n1');
     await addSiteUnits(node);
     await addUnit(node, 'retired.service', oneshot('After=pacemaker.service'));
     await installForReal(node, waitsForData);
