@@ -58,7 +58,7 @@ beforeEach(async () => {
   round += 1;
   await configure(n2, database);
   await sh(n2, 'until crm_mon -1 | grep -q "Online: . n1 n2"; do sleep 0.3; done');
-  // The node that the last test repaired may still start its resources, and a failure would outlive a refresh in the middle of that.
+  // Resources may still be starting after the last test. A start that fails during the refresh would keep its fail count.
   await awaitIdle(n2);
   await sh(n2, 'crm_resource --refresh');
   await awaitIdle(n2);
