@@ -2,9 +2,17 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { goodStartPath } from '../../src/checks/boot/good-start.ts';
+import { memoPath } from '../../src/checks/memo.ts';
 import { readConfig } from '../../src/config/read-config.ts';
+import { pathInThisBoot, readParked } from '../../src/gate/parked-list.ts';
+import { readWaitRecord } from '../../src/gate/wait-record.ts';
+import type { Report } from '../../src/report/report.ts';
+import { parseSkips } from '../../src/report/skip-file.ts';
 import { configFile, node, type CliNode, type NodeOptions } from '../cli/support/node.ts';
-import { nodeOf010, nodeOf020, nodeOf030 } from '../setup/support/earlier.ts';
+import { boot } from '../gate/support/boot.ts';
+import { nextBootOf } from '../outlook/support/running-node.ts';
+import { nodeOf010, nodeOf020, nodeOf030, nodeOf040 } from '../setup/support/earlier.ts';
 import { memoryTree } from '../setup/support/memory-tree.ts';
 
 const folder = `${import.meta.dirname}/stored`;
@@ -14,6 +22,7 @@ const releases = [
   { version: '0.1.0', prerequisites: 20 },
   { version: '0.2.0', prerequisites: 23 },
   { version: '0.3.0', prerequisites: 25 },
+  { version: '0.4.0', prerequisites: 29 },
 ] as const;
 
 test('each version in stored/ is tested', () => {
@@ -89,6 +98,7 @@ describe('install.json: uninstalling puts back what the released version had rep
   test.each([
     ['0.2.0', nodeOf020],
     ['0.3.0', nodeOf030],
+    ['0.4.0', nodeOf040],
   ])('%s', async (_, nodeOf) => {
     const one = nodeOf('by hand');
     await one.uninstall();
@@ -106,23 +116,109 @@ describe('install.json: uninstalling puts back what the released version had rep
   });
 });
 
-test.each(['0.2.0', '0.3.0'])('last-valid.json of %s serves a boot that finds a mistake in the file', async version => {
-  const tree = memoryTree();
-  tree.put('/var/lib/muster/last-valid.json', read(`${version}/last-valid.json`), 0o600);
-  const units = [
-    { name: 'storage.service', initially: 'active' },
-    { name: 'sapinit.service' },
-    { name: 'exporter.service' },
-  ] as const;
-  const one = nodeIn('b', 'boot', { tree, units });
-  const { files } = one.world.host;
-  files.put(configFile, { text: 'version: 2\n' });
-  files.put('/etc/muster/muster.d/50-site.yaml', { text: '' });
-  files.put('/srv/flag');
-  const { code, out } = await one.run('up', '--format', 'json');
-  const { prerequisites } = JSON.parse(out) as { readonly prerequisites: readonly { readonly name: string }[] };
-  expect(code).toBe(0);
-  expect(prerequisites.map(({ name }) => name)).toEqual(expect.arrayContaining(['storage', 'flag']));
+test.each(['0.2.0', '0.3.0', '0.4.0'])(
+  'last-valid.json of %s serves a boot that finds a mistake in the file',
+  async version => {
+    const tree = memoryTree();
+    tree.put('/var/lib/muster/last-valid.json', read(`${version}/last-valid.json`), 0o600);
+    const units = [
+      { name: 'storage.service', initially: 'active' },
+      { name: 'sapinit.service' },
+      { name: 'exporter.service' },
+    ] as const;
+    const one = nodeIn('b', 'boot', { tree, units });
+    const { files } = one.world.host;
+    files.put(configFile, { text: 'version: 2\n' });
+    files.put('/etc/muster/muster.d/50-site.yaml', { text: '' });
+    files.put('/srv/flag');
+    const { code, out } = await one.run('up', '--format', 'json');
+    const { prerequisites } = JSON.parse(out) as { readonly prerequisites: readonly { readonly name: string }[] };
+    expect(code).toBe(0);
+    expect(prerequisites.map(({ name }) => name)).toEqual(expect.arrayContaining(['storage', 'flag']));
+  },
+);
+
+describe('the files that are new in 0.4.0', () => {
+  const stored = (name: string): string => read(`0.4.0/${name}`);
+  const waiting = JSON.parse(stored('wait/state.json')) as { readonly pid: number; readonly report: Report };
+  const { bootId, startedAt } = waiting.report;
+
+  test.each([
+    [`boots/${bootId}`, '/var/lib/muster'],
+    ['state', '/run/muster'],
+  ])('%s.private.json gives root the log lines', async (name, place) => {
+    const upgraded = nodeIn(bootId, 'manual');
+    const report = async () => (await upgraded.run('report', '--format', 'json')).out;
+    upgraded.stores.put(`${place}/${name}.json`, stored(`${name}.json`));
+    expect(await report()).toContain('exit status 1): (only root can read it)');
+    upgraded.stores.put(`${place}/${name}.private.json`, stored(`${name}.private.json`));
+    expect(await report()).toContain('exit status 1): the exporter has no licence');
+  });
+
+  test.each([
+    ['the same text', '/bin/true', false],
+    ['another text', '/bin/true\nProtectSystem=strict', true],
+  ])('good-start.json judges a unit that was saved again with %s', async (_, command, hasChanged) => {
+    const path = '/etc/systemd/system/storage.service';
+    const { files } = JSON.parse(stored('installed.json')) as { readonly files: Record<string, string> };
+    const { states } = JSON.parse(stored('good-start.json')) as { readonly states: Record<string, string> };
+    const others = Object.keys(states).filter(noted => !noted.endsWith('corosync.conf'));
+    const { unknown } = await nextBootOf({
+      it: 'unit: storage',
+      enabled: ['storage.service'],
+      units: { 'storage.service': { fragmentPath: path } },
+      files: {
+        ...Object.fromEntries(others.map(noted => [noted, ''])),
+        [goodStartPath]: stored('good-start.json'),
+        [path]: files[path]!.replace('/bin/true', command),
+      },
+      changed: [path],
+    });
+    expect(unknown.join().includes(path)).toBe(hasChanged);
+  });
+
+  test('checked.json is replaced if the node has changed, and otherwise gives its results', async () => {
+    const written = new Map([[memoPath, stored('checked.json')]]);
+    expect((await nextBootOf({ written, isQuick: true })).calls).toContain('corosync -t');
+
+    const { checked } = JSON.parse(stored('checked.json')) as { readonly checked: unknown };
+    written.set(memoPath, JSON.stringify({ ...(JSON.parse(written.get(memoPath)!) as object), checked }));
+    const { calls, reasons } = await nextBootOf({ written, isQuick: true });
+    expect(calls).not.toContain('corosync -t');
+    expect(reasons).toEqual([]);
+  });
+
+  test('guard/crashes counts as a crash in a row', async () => {
+    const upgraded = node();
+    upgraded.stores.put('/var/lib/muster/guard/crashes', stored('guard/crashes'));
+    expect(JSON.parse((await upgraded.run('status', '--format', 'json')).out)).toMatchObject({ crashesInARow: 1 });
+  });
+
+  test.each([
+    ['queued', { wasQueued: true, isWatched: false }],
+    ['parked', { wasQueued: false, isWatched: true }],
+  ])('the list of %s units is read with its flags', async (name, flags) => {
+    const { ports, stores } = await boot();
+    stores.put(await pathInThisBoot('parked', ports), stored(`wait/${name}`));
+    expect(await readParked(ports)).toMatchObject([
+      { unit: 'corosync.service', role: 'own' },
+      { unit: 'pacemaker.service', role: 'own' },
+      { unit: 'site-app.service', role: 'needs', wasEnabled: true, ...flags },
+      { unit: 'exporter.service', role: 'own' },
+    ]);
+  });
+
+  test('boot-waits says since when the boot waits', async () => {
+    const { ports, stores } = await boot();
+    stores.put(await pathInThisBoot('boot-waits', ports), stored('wait/boot-waits'));
+    expect(await readWaitRecord(ports)).toMatchObject({ gateJob: 101, since: 10_273_637 });
+  });
+
+  test('skip.json has the request for the waiting run', () => {
+    expect(parseSkips(stored('wait/skip.json'), { pid: waiting.pid, startedAt })).toEqual([
+      { name: 'flag', by: 'root' },
+    ]);
+  });
 });
 
 function nodeIn(bootId: string, trigger: 'boot' | 'manual', options: NodeOptions = {}): CliNode {

@@ -1,7 +1,15 @@
 /** What only an upgrade of the package does. takeover.test.ts has what it shares with `muster install`. */
 import { expect, test } from 'vitest';
 import { writtenStopOrder } from '../../src/checks/file/stop-order.ts';
-import { changeRecord, earlierStopOrder, nodeOf010, nodeOf020, nodeOf030, siteFile } from './support/earlier.ts';
+import {
+  changeRecord,
+  earlierStopOrder,
+  nodeOf010,
+  nodeOf020,
+  nodeOf030,
+  nodeOf040,
+  siteFile,
+} from './support/earlier.ts';
 import { distribution, installed, killedEverywhere, machine, stack, unitFolder } from './support/machine.ts';
 import { nextBoot } from './support/next-boot.ts';
 
@@ -101,8 +109,11 @@ test('the old target is never enabled, although 0.1.0 may have recorded it', asy
   expect(node.enabledUnits()).not.toContain('muster-starts.target');
 });
 
-test('a node of 0.3.0 keeps its boot and its stop order', async () => {
-  const node = nodeOf030('a package');
+test.each([
+  ['0.3.0', nodeOf030],
+  ['0.4.0', nodeOf040],
+])('a node of %s keeps its boot and its stop order', async (_, nodeOf) => {
+  const node = nodeOf('a package');
   await node.migrate(siteFile);
   expect(nextBoot(node)).toBe('through muster');
   expect(await writtenStopOrder(node.tree)).toEqual(['storage.service', 'sapinit.service']);

@@ -18,7 +18,7 @@ const daemonsOff: Units = { 'corosync.service': off, 'pacemaker.service': off, '
 export const startsFolder = `${unitFolder}/muster-starts.target.wants`;
 export const earlierStopOrder = `${unitFolder}/resource-agents-deps.target.d/50-muster.conf`;
 
-/** The file of the nodes of 0.2.0 and 0.3.0. */
+/** The file of the nodes of 0.2.0 and later. */
 export const siteFile = config(`
 rejoin: { maxUncleanBoots: 1 }
 stopAfterPacemaker: [sapinit.service]
@@ -46,6 +46,11 @@ export function nodeOf030(form: Form, others: Units = {}): Machine {
   return storedNode('0.3.0', form, others);
 }
 
+/** 0.4.0 has more units of its own, for the two phases of a wait. */
+export function nodeOf040(form: Form, others: Units = {}): Machine {
+  return storedNode('0.4.0', form, others);
+}
+
 function storedNode(version: string, form: Form, others: Units): Machine {
   const { files, links } = JSON.parse(stored(`${version}/installed.json`)) as Record<
     'files' | 'links',
@@ -68,7 +73,9 @@ function storedNode(version: string, form: Form, others: Units): Machine {
 /** The stored nodes were installed by hand, and their programs are not stored. A package is the new one already. */
 function withProgram(node: Machine, form: Form): Machine {
   const isProgram = (path: string) =>
-    /^\/usr\/local\/|\/muster(?!-starts)[a-z-]*\.(service|target)$|\/muster-fallback$/.test(path);
+    /^\/usr\/local\/|\/muster(?!-starts)[a-z-]*\.(service|target)$|\/(muster-fallback|parked-by-muster@\.target)$/.test(
+      path,
+    );
   const files = (node.record()?.files ?? []).flatMap(file => {
     if (form === 'a package' && isProgram(file.path)) {
       for (const path of [file.path, file.replaced?.backup ?? '']) node.tree.content.delete(path);

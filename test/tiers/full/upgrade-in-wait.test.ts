@@ -1,9 +1,14 @@
-/** An upgrade of the real package of 0.3.0 in the middle of a wait or a hold starts nothing and loses nothing. */
+/** An upgrade of a real released package in the middle of a wait or a hold starts nothing and loses nothing. */
 import { describe, expect } from 'vitest';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { bootHasEnded, bootWaits } from '../lab/support/boot-phases.ts';
+import { bootHasEnded, bootWaits, type Phase } from '../lab/support/boot-phases.ts';
 import { currentPackageOnHost, dpkg } from '../lab/support/package-manager.ts';
-import { releasedPackage } from '../lab/support/released-packages.ts';
+import {
+  releasedPackage,
+  releasedVersions,
+  versionsWithoutGate,
+  type ReleasedVersion,
+} from '../lab/support/released-packages.ts';
 import { awaitBootRun } from '../lab/support/site.ts';
 import { startsOf } from '../lab/support/story.ts';
 import { bringUncompressed } from '../lab/support/uncompressed-deb.ts';
@@ -29,8 +34,19 @@ import {
   untilNextAttempt,
 } from '../node/support/waiting-node.ts';
 
-async function installReleased(node: LabNode, config: string): Promise<void> {
-  await bringUncompressed(releasedPackage('0.3.0'), node, '/root/released.deb');
+interface Wait extends Phase {
+  readonly version: ReleasedVersion;
+}
+
+const versionsWithGate = releasedVersions.filter(version => !versionsWithoutGate.includes(version));
+const waits = versionsWithGate.flatMap((version): Wait[] => {
+  // 0.3.0 has no `bootWait`, and always parks at once.
+  if (version === '0.3.0') return [{ ...bootHasEnded, version, fields: '' }];
+  return [bootWaits, bootHasEnded].map(phase => ({ ...phase, version }));
+});
+
+async function installReleased(node: LabNode, version: ReleasedVersion, config: string): Promise<void> {
+  await bringUncompressed(releasedPackage(version), node, '/root/released.deb');
   await bringUncompressed(currentPackageOnHost(dpkg), node, '/root/muster.deb');
   await node.boot();
   await node.waitForBoot();
@@ -48,22 +64,23 @@ async function upgrade(node: LabNode): Promise<void> {
   expect(await everStarted(node, ...daemons, ...dependants)).toEqual([]);
 }
 
-async function upgradeInWait(node: LabNode): Promise<void> {
-  await installReleased(node, needsData);
+async function upgradeInWait(node: LabNode, { version, fields, reach }: Wait): Promise<void> {
+  await installReleased(node, version, fields + needsData);
   await addApplications(node);
   await node.boot();
-  await bootHasEnded.reach(node);
+  await reach(node);
   await upgrade(node);
 }
 
-describe('an upgrade while 0.3.0 waits', () => {
+describe.each(waits)('an upgrade of $version $when', wait => {
   it.concurrent('lets the old program start all in order, and the next boot keeps its jobs', async ({ node }) => {
-    await upgradeInWait(node);
+    await upgradeInWait(node, wait);
     await expectWaitGoesOn(node);
     await expectOrderKept(node);
     expect(await untilFallbackHasEnded(node)).toMatchObject({ result: 'success' });
 
     await node.execChecked(['rm', '/srv/data']);
+    await node.write('/etc/muster/muster.yaml', `version: 1\n${needsData}`);
     await node.poweroff();
     await node.boot();
     await bootWaits.reach(node);
@@ -73,7 +90,7 @@ describe('an upgrade while 0.3.0 waits', () => {
   });
 
   it.concurrent('lets the new program start all in order at the next attempt', async ({ node }) => {
-    await upgradeInWait(node);
+    await upgradeInWait(node, wait);
     await signalMain(node, 'muster.service', 'KILL');
     await untilNextAttempt(node);
     await expectWaitGoesOn(node);
@@ -82,13 +99,13 @@ describe('an upgrade while 0.3.0 waits', () => {
   });
 
   it.concurrent('lets a person start all in order', async ({ node }) => {
-    await upgradeInWait(node);
+    await upgradeInWait(node, wait);
     await pcsCluster(node, 'start');
     await expectOrderKept(node);
   });
 
   it.concurrent('lets pcs cluster stop end the wait', async ({ node }) => {
-    await upgradeInWait(node);
+    await upgradeInWait(node, wait);
     await pcsCluster(node, 'stop');
     await provideData(node);
     await expectLeftDown(node);
@@ -97,10 +114,10 @@ describe('an upgrade while 0.3.0 waits', () => {
   });
 });
 
-describe('an upgrade while 0.3.0 holds the node', () => {
+describe.each(versionsWithGate)('an upgrade while %s holds the node', version => {
   for (const command of ['muster release', 'systemctl start pacemaker'])
     it.concurrent(`keeps the hold, and ${command} brings the parked units`, async ({ node }) => {
-      await installReleased(node, 'rejoin: { afterUncleanShutdown: hold }\n');
+      await installReleased(node, version, 'rejoin: { afterUncleanShutdown: hold }\n');
       await node.boot();
       expect(await awaitBootRun(node)).toBe('active');
       await node.crash();

@@ -9,6 +9,7 @@ const commits = {
   '0.1.0': 'e1b17db3a46e0a02345495b5d7b521f3b18fd311',
   '0.2.0': 'f2c88dd5d9f00d622c22e7f564c6b46939c351cd',
   '0.3.0': 'e3fcd36523574c662772200ef01e64c974a08947',
+  '0.4.0': '1549be16be7224cd043c75d0974131c9c78ae89b',
 } as const;
 
 export type ReleasedVersion = keyof typeof commits;
