@@ -8,7 +8,7 @@ import { exitStatus } from '../messages/exit-status.ts';
 import type { Ports } from '../ports.ts';
 import { renderCheck, type Checked } from '../report/text/check.ts';
 import type { Call } from './context.ts';
-import { expectNames } from './did-you-mean.ts';
+import { resolveNames } from './prerequisite-names.ts';
 
 /** Checks all prerequisites once, at the same time. Starts nothing. */
 export function check(call: Call, asked: readonly string[]): Promise<number> {
@@ -41,8 +41,9 @@ function isOnTerminal({ console, atBoot }: Call): boolean {
 }
 
 function choose(all: readonly Prerequisite[], names: readonly string[]): readonly Prerequisite[] {
-  expectNames(names, all);
-  return names.length === 0 ? all : [...new Set(names)].flatMap(name => all.find(one => one.name === name) ?? []);
+  return names.length === 0
+    ? all
+    : resolveNames(names, all).flatMap(name => all.find(entry => entry.name === name) ?? []);
 }
 
 async function checkOnce(prerequisite: Prerequisite, ports: Ports, signal: AbortSignal): Promise<Checked> {

@@ -18,7 +18,8 @@ import { renderText } from '../report/text/report.ts';
 import { wrap } from '../report/text/wrap.ts';
 import { completeUnitName } from '../systemd/unit-name.ts';
 import { Call, complain, misplaced, wrongValue, type CallStyle } from './context.ts';
-import { expectNames, unknownNames } from './did-you-mean.ts';
+import { unknownNames } from './did-you-mean.ts';
+import { resolveNames } from './prerequisite-names.ts';
 import { startProgress } from './progress.ts';
 
 interface RehearseOptions {
@@ -100,9 +101,10 @@ function withFlags(base: Scenario, config: Config, options: RehearseOptions): Sc
 
   for (const { option, name, course } of coursesIn(options)) {
     if (name === '') refuse(option, 'the name of a prerequisite', name);
-    expectNames([name], config.prerequisites);
-    expectOnce(option, name);
-    scenario.prerequisites.set(name, course);
+    for (const resolved of resolveNames([name], config.prerequisites)) {
+      expectOnce(option, resolved);
+      scenario.prerequisites.set(resolved, course);
+    }
   }
 
   for (const given of options.fail ?? []) {

@@ -6,15 +6,15 @@ import { UserError } from '../messages/catalogue.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
 import type { Call } from './context.ts';
-import { expectNames } from './did-you-mean.ts';
+import { resolveNames } from './prerequisite-names.ts';
 
 /** Makes the current run stop waiting for these prerequisites, and waits until it has done so. */
-export async function skip(call: Call, names: readonly string[]): Promise<number> {
+export async function skip(call: Call, words: readonly string[]): Promise<number> {
   const what = 'muster skip changes what the current run waits for';
   if (!call.isPrivileged) throw new UserError('needs-root', { what, look: 'muster status' });
 
   const { report: before, key } = await findCurrentRun(call);
-  expectNames(names, before.prerequisites, 'the current run');
+  const names = resolveNames(words, before.prerequisites, 'the current run');
   const asked = chooseSkips(call, before, names);
 
   return call.interruptible(async signal => {

@@ -6,16 +6,12 @@ import { behindTheCluster, corosync, pacemaker, pacemakerRemote, qdevice } from 
 import { leavesOf } from '../kinds/spec.ts';
 import { writeDuration } from '../lib/duration.ts';
 import { findCycles } from '../lib/graph.ts';
-import { nearest } from '../lib/nearest.ts';
 import { printable, quote } from '../lib/terminal-text.ts';
-import { completeUnitName, isUnitName } from '../systemd/unit-name.ts';
-import type { Prerequisite, Service } from './config.ts';
-import { asName, nameOfUnit } from './derived-name.ts';
+import type { Service } from './config.ts';
 import type { DiagnosticCode } from './diagnostic.ts';
 import { defaults, type TopFields } from './fields.ts';
 import { general } from './hints.ts';
 import type { DeclaredPrerequisite, DeclaredService, Mention } from './read-entries.ts';
-import { didYouMean } from './validate.ts';
 
 /** The settings of the file and its drop-ins, merged into one. */
 export interface Merged {
@@ -30,7 +26,6 @@ export interface Merged {
   readonly units: readonly DeclaredService[];
 }
 
-const mostListed = 20;
 const mostCycles = 5;
 const longestShown = 12;
 const membersOnly = [corosync, qdevice, pacemaker];
@@ -40,8 +35,7 @@ const membersOnly = [corosync, qdevice, pacemaker];
  */
 const clusterUnits = [...membersOnly, pacemakerRemote, 'corosync-notifyd.service', 'dlm.service', 'sbd.service'];
 
-export function checkAll(merged: Merged, implicit: readonly Prerequisite[]): void {
-  checkNames(merged, implicit);
+export function checkAll(merged: Merged): void {
   for (const check of [checkCycles, checkOrder, checkRole, checkNeeded, checkStable, checkStarts]) check(merged);
 }
 
@@ -51,34 +45,6 @@ export function checkAll(merged: Merged, implicit: readonly Prerequisite[]): voi
  */
 function refuse(mention: Mention | undefined, code: DiagnosticCode, message: string, hint: string): void {
   mention?.source.report(mention.at, code, message, general(hint));
-}
-
-/** Reports each name in an `after` or `requires` list that is not the name of a prerequisite. */
-function checkNames({ prerequisites, units }: Merged, implicit: readonly Prerequisite[]): void {
-  const known = new Set([...prerequisites, ...implicit].map(({ name }) => name));
-  const mentions = [...prerequisites.flatMap(({ after }) => after), ...units.flatMap(({ requires }) => requires)];
-  for (const { name, source, at } of mentions.filter(({ name }) => !known.has(name))) {
-    source.report(at, 'unknown-prerequisite', `there is no prerequisite ${quote(name)}`, () => ({
-      allowed: known.size <= mostListed ? [...known] : undefined,
-      hint: didYouMean(namedAfter(name, [...known]) ?? nearest(name, [...known])) ?? adviceForName(name),
-      outline: 'only names of prerequisites can stand here; a unit in a list has its name without `.service`',
-    }));
-  }
-}
-
-/**
- * Returns a hint if `after` or `requires` names a systemd unit instead of a prerequisite. People make this mistake
- * because systemd's `After=` takes units.
- */
-function adviceForName(name: string): string | undefined {
-  if (!isUnitName(name) || completeUnitName(name) !== name) return undefined;
-  return `only names of prerequisites can stand here; to wait for that unit, add the prerequisite \`${asName(name)}: ${name}\``;
-}
-
-/** Finds the list item that a person has named by its unit or subject, such as `iscsid.service` or `/srv/data`. */
-function namedAfter(subject: string, known: readonly string[]): string | undefined {
-  const derived = nameOfUnit(subject);
-  return known.find(name => name === derived) ?? known.find(name => name.endsWith(`-${derived}`));
 }
 
 function checkCycles({ prerequisites }: Merged): void {
@@ -111,10 +77,10 @@ function checkOrder({ services, units }: Merged): void {
   // Only a service listed after pacemaker may use `ready: { resource: … }`, because nothing reports the state of
   // cluster resources before pacemaker runs.
   const place = services.findIndex(({ unit }) => unit === pacemaker);
-  const early = new Set(place === -1 ? services : services.slice(0, place));
+  const early = new Set((place === -1 ? services : services.slice(0, place)).map(({ unit }) => unit));
   const reason = place === -1 ? 'pacemaker is not among the services' : 'it does not come after pacemaker';
   for (const unit of units) {
-    if (!unit.service || !early.has(unit.service)) continue;
+    if (!unit.service || !early.has(unit.name)) continue;
     const { ready } = unit.service;
     if (!ready || !leavesOf(ready).some(({ kind }) => kind === 'resource')) continue;
     const hint = '`ready: { resource: … }` is for services after pacemaker';

@@ -107,8 +107,8 @@ function listAt({ range }: SourceSpan, items: Node[]): Node {
   return Object.assign(new YAMLSeq<Node>(), { range, items });
 }
 
-export function entryAt(key: string, value: Node): Entry {
-  return new Pair(scalarAt(value, key), value) as Entry;
+export function entryAt(key: string, value: Node, place: SourceSpan = value): Entry {
+  return new Pair(scalarAt(place, key), value) as Entry;
 }
 
 export function mapAt(place: SourceSpan, entries: readonly (readonly [string, Node])[]): MapNode {

@@ -15,6 +15,7 @@ import { meantBy } from './other-words.ts';
 import { oneLineOf, plainOf } from './plain.ts';
 import type { ListContext } from './prerequisite-list.ts';
 import { defaultService, readPrerequisites, readServices, surroundingOf } from './read-entries.ts';
+import { resolveReferences } from './references.ts';
 import { rewriteTopKey } from './rewrite/hint.ts';
 import { foreignComments, Source, startOfFile, type SourceText } from './source-text.ts';
 import { validate } from './validate.ts';
@@ -47,15 +48,17 @@ export function readConfig(
   const sources = texts.map(text => new Source(text));
   const parts: FilePart[] = [];
   for (const [index, source] of sources.entries()) {
-    const earlier = parts.flatMap(part => part.prerequisites.map(({ name }) => name));
+    const earlier = mergeFiles(parts, surroundings).prerequisites;
     const part = readFile({ source, kinds, earlier }, index === 0);
     if (part) parts.push(part);
   }
-  const merged = mergeFiles(parts, surroundings);
-  const implicit = implicitPrerequisites(merged, kinds);
+  const written = mergeFiles(parts, surroundings);
+  const implicit = implicitPrerequisites(written, kinds);
   // Check references between entries only if every file could be parsed. An unparsed file may define the prerequisites
   // that would seem to be missing.
-  if (parts.length === sources.length) checkAll(merged, implicit);
+  const isComplete = parts.length === sources.length;
+  const merged = isComplete ? resolveReferences(written, implicit) : written;
+  if (isComplete) checkAll(merged);
 
   // If any file is unreadable for other users, no message quotes any file. A "did you mean" hint for a public file
   // could otherwise reveal a name from the private one.

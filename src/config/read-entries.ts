@@ -12,9 +12,10 @@ import * as fields from './fields.ts';
 import type { KindTable, TableKind } from './kind-table.ts';
 import { asList } from './habits.ts';
 import { adviceForKind, adviceForPrerequisite, adviceForServices, general } from './hints.ts';
+import type { Named } from './names.ts';
 import { meantBy } from './other-words.ts';
 import { oneLineOf, type Fields } from './plain.ts';
-import { listPrerequisites, type ListContext, type Listed } from './prerequisite-list.ts';
+import { listPrerequisites, unitOf, type ListContext, type Listed } from './prerequisite-list.ts';
 import { rewriteEntry, rewriteSection, type Surrounding } from './rewrite/hint.ts';
 import { useCommand } from './rewrite/left-out.ts';
 import { allowedKeys } from './schema-paths.ts';
@@ -39,7 +40,7 @@ export interface Mention {
  */
 type UnitStart = Mention & { readonly negated: boolean };
 
-export interface DeclaredPrerequisite extends Mention {
+export interface DeclaredPrerequisite extends Mention, Named {
   readonly kind: string | undefined;
   readonly after: readonly Mention[];
   readonly starts: readonly UnitStart[];
@@ -124,7 +125,7 @@ function readPrerequisite({ entry, item }: Listed, source: Source, kinds: KindTa
   }
 
   const after = namesIn(map, 'after', source);
-  return { name, source, at, kind: kind?.key, after, starts: unitStarts(map, source), prerequisite };
+  return { name, unit: unitOf(map), source, at, kind: kind?.key, after, starts: unitStarts(map, source), prerequisite };
 }
 
 /**

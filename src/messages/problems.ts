@@ -126,7 +126,7 @@ export const problems = {
   },
   'unknown-prerequisite': {
     words: 'no prerequisite has this name',
-    cause: '`after` or `requires` names something that is in none of the files.',
+    cause: '`after` or `requires` names something that is in none of the files, or a unit that has several entries.',
     remedy: 'The message suggests the nearest name.',
   },
   'after-cycle': {

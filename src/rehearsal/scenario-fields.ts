@@ -2,7 +2,6 @@
  * Defines the schema of a scenario file, the YAML that says which delays and failures occur in a simulated `muster up`.
  */
 import * as z from 'zod/mini';
-import { prerequisiteName } from '../config/fields.ts';
 import { duration, noted } from '../lib/schema.ts';
 
 const always = 'always';
@@ -47,8 +46,8 @@ export const scenarioFields = z.strictObject({
   scenario: noted(z.literal(1, { error: 'must be `1`: this muster knows no other version of scenarios' }), {
     description: 'the version of this format',
   }),
-  prerequisites: noted(z.optional(z.record(z.string().check(z.regex(prerequisiteName)), course)), {
-    description: 'by name; those that are not listed are met at once',
+  prerequisites: noted(z.optional(z.record(z.string(), course)), {
+    description: 'by name or unit; those that are not listed are met at once',
   }),
   services: noted(z.optional(z.record(z.string(), service)), {
     description: 'by name; those that are not listed start and work as usual',

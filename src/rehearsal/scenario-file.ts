@@ -5,6 +5,7 @@
 import { isMap, isSeq } from 'yaml';
 import type { Config } from '../config/config.ts';
 import type { Diagnostic } from '../config/diagnostic.ts';
+import { asNamed, createNameResolver, type NameResolver } from '../config/names.ts';
 import { Source, startOfFile, type SourceText } from '../config/source-text.ts';
 import { didYouMean, validate } from '../config/validate.ts';
 import { entriesOf, entryOf, nameOf, parseYaml, textOf, type MapNode, type Node } from '../config/yaml.ts';
@@ -38,9 +39,10 @@ export function readScenario(text: SourceText, config: Config): ScenarioResult {
   const source = new Source(text);
   const map = readMap(source);
   const fields = map && validate(scenarioFields, map, source);
-  if (map) checkNames(map, config, source);
+  const resolve = createNameResolver(config.prerequisites.map(asNamed));
+  if (map) checkNames(map, config, resolve, source);
   const diagnostics = source.diagnostics();
-  return fields && diagnostics.length === 0 ? { scenario: scenarioFrom(fields) } : { diagnostics };
+  return fields && diagnostics.length === 0 ? { scenario: scenarioFrom(fields, resolve) } : { diagnostics };
 }
 
 function readMap(source: Source): MapNode | null {
@@ -50,12 +52,18 @@ function readMap(source: Source): MapNode | null {
   return source.report(startOfFile, 'wrong-type', message, { hint: 'begin with the line `scenario: 1`' });
 }
 
-function checkNames(map: MapNode, { prerequisites, services }: Config, source: Source): void {
+function checkNames(map: MapNode, { prerequisites, services }: Config, resolve: NameResolver, source: Source): void {
   const names = prerequisites.map(({ name }) => name);
+  const described = new Set<string>();
   for (const { key, value } of entriesOf(entryOf(map, 'prerequisites')?.value)) {
-    const spec = prerequisites.find(({ name }) => name === key.source)?.spec;
-    if (!spec) reportUnknown(key, 'prerequisite', names, source);
-    if (isSeq(value)) checkTurns(value.items, spec === undefined || canFail(spec), source);
+    const meant = resolve(key.source);
+    if (meant.length === 0) reportUnknown(key, 'prerequisite', names, source);
+    for (const name of meant) {
+      if (described.has(name)) source.report(key, 'duplicate-key', `the prerequisite ${quote(name)} is already listed`);
+      described.add(name);
+    }
+    const hasUnit = prerequisites.filter(({ name }) => meant.includes(name)).every(({ spec }) => canFail(spec));
+    if (isSeq(value)) checkTurns(value.items, hasUnit, source);
   }
 
   const units = services.map(({ unit }) => unit.replace(/\.service$/, ''));
@@ -94,10 +102,12 @@ function checkTurns(turns: readonly Node[], hasUnit: boolean, source: Source): v
   }
 }
 
-function scenarioFrom(fields: ScenarioFields): Scenario {
+function scenarioFrom(fields: ScenarioFields, resolve: NameResolver): Scenario {
   const { prerequisites = {}, services = {}, cluster = {}, bus } = fields;
   return {
-    prerequisites: new Map(Object.entries(prerequisites).map(([name, given]) => [name, courseFrom(given)])),
+    prerequisites: new Map(
+      Object.entries(prerequisites).flatMap(([word, given]) => resolve(word).map(name => [name, courseFrom(given)])),
+    ),
     services: new Map(Object.entries(services).map(([name, given]) => [completeUnitName(name), serviceFrom(given)])),
     cluster: {
       quorate: cluster.quorate ?? usualCluster.quorate,

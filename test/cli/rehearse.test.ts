@@ -164,3 +164,20 @@ describe('muster rehearse', () => {
     expect((await run(['--explore', '3'])).out).toMatch(/^3 simulated runs, \d outcomes?\n/);
   });
 });
+
+describe('the unit of a prerequisite', () => {
+  const text = 'version: 1\nprerequisites: [mystore, disk: drbd@r0.service, steady: { unit: drbd@r0, stable: 1s }]\n';
+  const scenario = (courses: string): string => `scenario: 1\nprerequisites: { ${courses} }\n`;
+
+  test.each(['--delay drbd@r0.service=30s', '--scenario s.yaml'])('stands for its entries in %s', async options => {
+    const byNames = await run(['--delay', 'disk=30s', '--delay', 'steady=30s'], undefined, text);
+    expect(await run(options.split(' '), scenario('drbd@r0.service: 30s'), text)).toEqual({ ...byNames, code: 0 });
+  });
+
+  test.each([
+    ['--never mystore --flap mystore.service', 'says already'],
+    ['--scenario s.yaml', 'is already listed'],
+  ])('is refused beside its name in %s', async (options, words) => {
+    expect((await run(options.split(' '), scenario('mystore: 1s, mystore.service: 2s'), text)).err).toContain(words);
+  });
+});

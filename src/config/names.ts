@@ -1,0 +1,23 @@
+/** Finds the prerequisites that a person means by a name, in a file or on the command line. */
+import { completeUnitName } from '../systemd/unit-name.ts';
+import type { Prerequisite } from './config.ts';
+
+export interface Named {
+  readonly name: string;
+  /** The unit of a `unit` entry. A combination has none, because to skip it would skip its other parts too. */
+  readonly unit?: string | undefined;
+}
+
+/** Returns the names of the prerequisites that a word stands for, or an empty list. */
+export type NameResolver = (word: string) => string[];
+
+/** A word is first the name of an entry. Otherwise it is a unit, and stands for every entry of that unit. */
+export function createNameResolver(entries: readonly Named[]): NameResolver {
+  const names = new Set(entries.map(({ name }) => name));
+  const byUnit = Map.groupBy(entries, ({ unit }) => unit);
+  return word => (names.has(word) ? [word] : (byUnit.get(completeUnitName(word)) ?? []).map(({ name }) => name));
+}
+
+export function asNamed({ name, spec }: Prerequisite): Named {
+  return { name, unit: spec.kind === 'unit' ? spec.settings.unit : undefined };
+}
