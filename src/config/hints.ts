@@ -1,18 +1,20 @@
 /**
  * Finds hints for mistakes in muster.yaml, such as a valid key at the wrong level, or `interval` written for `every`.
  */
-import { isMap, isScalar } from 'yaml';
+import { isMap } from 'yaml';
 import type * as z from 'zod/mini';
 import { kinds } from '../kinds/spec.ts';
 import { printable } from '../lib/terminal-text.ts';
 import { completeUnitName } from '../systemd/unit-name.ts';
 import type { Advice } from './diagnostic.ts';
-import { commonFields, defaults, serviceFields, topFields } from './fields.ts';
+import { defaults, serviceFields, topFields } from './fields.ts';
+import { adviceForColon, entryKeys } from './known-keys.ts';
 import { plainWord } from './other-words.ts';
-import { isFields, oneLineOf, pairsOf, plainOf, wordOf, type Fields, type Plain } from './plain.ts';
-import { severalIn } from './rewrite/bare-value.ts';
+import { isFields, oneLineOf, pairsOf, plainOf, wordsIn, type Fields, type Plain } from './plain.ts';
+import { mayBeSecret } from './rewrite/hint.ts';
 import { needlessHint, switchesOff } from './rewrite/left-out.ts';
 import { requirementIn } from './rewrite/wanted-state.ts';
+import { allowedKeys } from './schema-paths.ts';
 import { entriesOf, entryOf, textOf, type Entry, type Node } from './yaml.ts';
 
 /** Returns advice that repeats nothing of the file but muster's own words. */
@@ -22,22 +24,66 @@ export function general(hint: string | undefined): Advice {
 
 const noSleep =
   'muster waits for things and not for a time, so name what the time was for, such as `{ device: /dev/mapper/NAME }`; `stable: 30s` there waits 30 s more';
+const noLog = 'muster writes no log file; read its lines with `journalctl -u muster`';
+const noHooks =
+  'this file has no hooks; they belong in a drop-in of muster.service, as "Run something when the node is ready, or is not" in install.md shows';
+const hookKey =
+  /^(on(fail|failure|error|success|ready|timeout)|notify|notifications?|alerts?|hooks?|poststart|exec(start|stop)post)$/;
 
-/** Returns a hint for an entry under `prerequisites` that is not a mapping, and whose meaning muster cannot guess. */
-export function adviceForPrerequisite({ key: { source: key }, value }: Entry): Advice {
-  if (Object.hasOwn(topFields.shape, key))
-    return general(`\`${key}\` belongs beside \`prerequisites\`, not in it; remove its indentation`);
-  if (Object.hasOwn(commonFields.shape, key))
-    return general(`\`${key}\` belongs to one prerequisite; write it beside the kind of that one`);
+/** Returns a hint for an entry under `prerequisites` that is not a mapping, and that has no translation. */
+export function adviceForPrerequisite(entry: Entry): Advice {
+  const [key, text] = [entry.key.source, textOf(entry.value)];
   if (Object.hasOwn(kinds, key))
     return general(`\`${key}\` is a kind; indent it under a name of your choice: \`NAME: { ${key}: … }\``);
   if (defaults.services.includes(completeUnitName(key)))
     return general('remove it, because muster starts it after the prerequisites');
-  if (isSleep(key) || textOf(value).startsWith('sleep ')) return general(noSleep);
+  if (entryKeys.includes(key)) return showField(entry, intoEntry);
+  if (isSleep(key) || text.startsWith('sleep ')) return general(noSleep);
 
-  const outline = 'say what to wait for with a kind, as in `{ unit: … }`, `{ mount: … }` or `{ tcp: … }`';
-  if (!isScalar(value) || textOf(value) !== '' || !/^[\w-]+$/.test(key)) return general(outline);
-  return { hint: `for the unit of this name, write \`${key}: ${key}.service\`; otherwise ${outline}`, outline };
+  // YAML joins `- a.service` and a `start:true` below it into one text.
+  const known = adviceForOtherKey(entry) ?? adviceForColon(text) ?? adviceForColon(wordsIn(text)[1] ?? '');
+  const allowed = Object.values(kinds).flatMap(kind => (kind.onlyReady === true ? [] : kind.key));
+  return (
+    known ?? { allowed, ...general('say what to wait for with a kind, as in `{ unit: NAME }` or `{ mount: PATH }`') }
+  );
+}
+
+/** Returns a hint for a field that belongs elsewhere in the file, or for a hook or log, which the file has no place for. */
+export function adviceForOtherKey(entry: Entry): Advice | undefined {
+  const word = plainWord(entry.key.source);
+  const known = adviceForColon(entry.key.source) ?? adviceForPlace(entry);
+  if (known) return known;
+  if (/^log(ging|file|level)?$/.test(word)) return general(noLog);
+  return hookKey.test(word) ? general(noHooks) : undefined;
+}
+
+/** Returns a hint for a section or hook that is indented like a prerequisite, such as `stack: { … }`. */
+export function adviceForName(entry: Entry): Advice | undefined {
+  const isSectionOrHook = /^(stack$|rejoin$|on[-_A-Z])/.test(entry.key.source);
+  return isSectionOrHook && isMap(entry.value) ? adviceForOtherKey(entry) : undefined;
+}
+
+function adviceForPlace(entry: Entry): Advice | undefined {
+  const key = entry.key.source;
+  if (Object.hasOwn(topFields.shape, key))
+    return showField(entry, field => `move it to the top level, without indentation: \`${field}\``);
+  if (['attempts', 'startTimeout', 'readyTimeout', 'evenIfHeld'].includes(key))
+    return showField(entry, field => `move it into an item of \`services\`, as in \`- { unit: NAME, ${field} }\``);
+
+  // `pause: 30` may be a sleep, and `onFailure: /bin/page` is a hook.
+  if (isSleep(key) || (key === 'onFailure' && !/^(leave|stop)$/.test(textOf(entry.value)))) return undefined;
+  const section = ['stack', 'rejoin'].find(name => allowedKeys(topFields, [name]).includes(key));
+  if (section === undefined) return undefined;
+  return showField(entry, field => `move it into the top-level \`${section}\`: \`${section}: { ${field} }\``);
+}
+
+const intoEntry = (field: string): string =>
+  `move it into the prerequisite that it is for, as in \`{ KIND: …, ${field} }\``;
+
+function showField({ key: { source: key }, value }: Entry, sentence: (field: string) => string): Advice {
+  const typed = plainOf(value) ?? '…';
+  const outline = sentence(`${key}: …`);
+  return { hint: mayBeSecret(typed) ? outline : printable(sentence(pairsOf({ [key]: typed }))), outline };
 }
 
 const isSleep = (word: string): boolean => /^(sleep|wait|delay|pause)$/i.test(word);
@@ -46,7 +92,7 @@ const isSleep = (word: string): boolean => /^(sleep|wait|delay|pause)$/i.test(wo
 export function adviceForServices(node: Node, isItem: boolean): Advice {
   const typed = plainOf(node);
   const asService = ([unit, fields]: [string, Plain]): Plain => (isFields(fields) ? { unit, ...fields } : unit);
-  const services = isFields(typed) ? Object.entries(typed).map(asService) : severalIn(wordOf(typed)).filter(Boolean);
+  const services = isFields(typed) ? Object.entries(typed).map(asService) : wordsIn(typed);
   const isKnown = (service: Plain) =>
     !isFields(service) || Object.keys(service).every(key => Object.hasOwn(serviceFields.shape, key));
   const outline = 'list each as `- NAME` or `- { unit: NAME, … }`; to wait for a unit, list it under `prerequisites`';
@@ -61,21 +107,13 @@ export function adviceForServices(node: Node, isItem: boolean): Advice {
   return { hint: printable(hint), outline };
 }
 
-/**
- * Returns a hint for an unknown word where a kind of prerequisite, such as `tcp` or `mount`, is expected. It recognises
- * a missing space after the colon, `sleep`, and the fields of a service.
- */
+/** Returns a hint for a well-known word that is no kind of prerequisite, such as `sleep`. */
 export function adviceForKind(word: string): string | undefined {
-  const [kind = '', ...rest] = word.split(/[:= ]/);
-  if (rest.length > 0 && Object.hasOwn(kinds, kind))
-    return `put a \`:\` and a space after the kind: \`${kind}: ${rest.join(':').trim() || '…'}\``;
   if (isSleep(word)) return noSleep;
   if (word === 'quorum')
     return 'remove this entry, because quorum comes only after corosync has started; `stack: { requireQuorum: true }` waits for it, but is not for clusters with `two_node` or `wait_for_all`';
   if (/^(process|package|user|group)$/.test(word))
     return 'name its service with `unit`, or test it with a program, as in `command: [pgrep, -x, NAME]`';
-  if (Object.hasOwn(serviceFields.shape, word))
-    return `\`${word}\` belongs to a service; list services under \`services\`, beside \`prerequisites\``;
   return undefined;
 }
 
@@ -111,15 +149,18 @@ export function adviceForSeveral({ path }: z.core.$ZodIssue): string | undefined
 }
 
 /** Returns a hint for an unknown key at the top level of the file. */
-export function adviceForTop({ key: { source: key }, value }: Entry, prerequisites?: Node): string | undefined {
-  if (value.anchor !== undefined || /^defaults?$/.test(key))
-    return 'remove it, and write its fields in each prerequisite that needs them';
-  if (/^(apiVersion|kind|metadata|name|hosts|become|description)$/.test(key)) return 'remove it';
-  const hasKind = entriesOf(value).some(entry => Object.hasOwn(kinds, entry.key.source));
-  if (hasKind || (isScalar(prerequisites) && isMap(value)))
-    return 'indent a prerequisite by two spaces under `prerequisites:`';
-  if (!Object.hasOwn(kinds, key)) return undefined;
-  return `\`${key}\` is a kind; write it in a prerequisite, such as \`NAME: { ${key}: … }\` under \`prerequisites:\``;
+export function adviceForTop(entry: Entry): Advice | undefined {
+  const key = entry.key.source;
+  if (entry.value.anchor !== undefined || /^defaults?$/.test(key))
+    return general('remove it, and write its fields in each prerequisite that needs them');
+  if (/^(apiVersion|kind|metadata|name|hosts|become|description)$/.test(key)) return general('remove it');
+  if (Object.hasOwn(kinds, key))
+    return general(
+      `\`${key}\` is a kind; write it in a prerequisite, such as \`NAME: { ${key}: … }\` under \`prerequisites:\``,
+    );
+  if (entryKeys.includes(key) && key !== 'after') return showField(entry, intoEntry);
+  if (!entriesOf(entry.value).some(field => Object.hasOwn(kinds, field.key.source))) return adviceForPlace(entry);
+  return adviceForOtherKey(entry) ?? general('if the cluster must wait for it, move it under `prerequisites:`');
 }
 
 export const adviceForTimeout =

@@ -1,10 +1,14 @@
-/** Explains the YAML errors that arise if `prerequisites` is continued in another form than it began in. */
+/** Explains the YAML errors that arise if `prerequisites` or `services` is continued in another form than it began in. */
+import { kinds } from '../kinds/spec.ts';
 import { redactFileText } from '../lib/redact.ts';
 import { printable } from '../lib/terminal-text.ts';
-import { completeUnitName } from '../systemd/unit-name.ts';
+import { completeUnitName, isUnitName } from '../systemd/unit-name.ts';
 import { nameOfCondition, nameOfUnit } from './derived-name.ts';
-import { commonFields } from './fields.ts';
+import { topFields } from './fields.ts';
+import { entryKeys } from './known-keys.ts';
 import { span, type Source } from './source-text.ts';
+
+const mostFields = 20;
 
 interface Line {
   readonly text: string;
@@ -18,16 +22,21 @@ export function reportMixedForms(source: Source): boolean {
     const [, indent = '', text = ''] = match;
     return { text: text.replace(/\s#.*/, '').trimEnd(), start: match.index + indent.length, indent: indent.length };
   });
-  const head = lines.findIndex(({ text, indent }) => indent === 0 && text.startsWith('prerequisites:'));
-  const [first, ...rest] = head === -1 ? [] : lines.slice(head);
-  const end = rest.findIndex(line => line.indent === 0 && !isItem(line));
-  const below = end === -1 ? rest : rest.slice(0, end);
-  if (
-    first &&
-    (reportClosedList(first, below, source) || reportUnitWithFields(below, source) || reportOtherForm(below, source))
-  )
-    return true;
-  return reportUnitFile(lines, source);
+  const [head, ...below] = sectionOf('prerequisites', lines);
+  if (head && reportClosedList(head, below, source)) return true;
+  if ([below, sectionOf('services', lines).slice(1)].some(section => reportFieldsBelow(section, source))) return true;
+  return reportOtherForm(below, source) || reportUnitFile(lines, source);
+}
+
+function sectionOf(key: string, lines: readonly Line[]): Line[] {
+  const start = lines.findIndex(({ text, indent }) => indent === 0 && text.startsWith(`${key}:`));
+  if (start === -1) return [];
+  return takeWhile(lines.slice(start), line => line === lines[start] || line.indent > 0 || isItem(line));
+}
+
+function takeWhile(lines: readonly Line[], belongs: (line: Line) => boolean): Line[] {
+  const end = lines.findIndex(line => !belongs(line));
+  return lines.slice(0, end === -1 ? undefined : end);
 }
 
 const isItem = ({ text }: Line): boolean => text.startsWith('- ');
@@ -51,26 +60,49 @@ function reportClosedList(head: Line, [next]: readonly Line[], source: Source): 
   return true;
 }
 
-/** Reports a field below an item that is only the name of a unit. */
-function reportUnitWithFields(below: readonly Line[], source: Source): boolean {
-  const units = below.filter(({ text, indent }, index) => {
-    const next = below[index + 1];
-    return /^- [\w@.-]+$/.test(text) && next !== undefined && next.indent > indent && /^\w+: /.test(next.text);
-  });
-  for (const line of units) {
-    const hint = `write this line as ${shown([`- unit: ${line.text.slice(2)}`])}`;
-    source.report(placeOf(line), 'yaml-syntax', 'a unit with fields needs its kind', {
-      hint,
-      outline: 'write `- unit: …`',
+/** Reports fields that are indented wrongly below an entry of one line, or that follow the mere name of a unit. */
+function reportFieldsBelow(below: readonly Line[], source: Source): boolean {
+  for (const [index, head] of below.entries()) {
+    const join = head.indent === below[0]?.indent ? joinerOf(head.text) : undefined;
+    const fields = takeWhile(below.slice(index + 1, index + mostFields), ({ text, indent }) => {
+      const key = /^(?:- )?(\w+): ?[^\s|>]/.exec(text)?.[1];
+      return key !== undefined && (indent > head.indent || entryKeys.includes(key));
     });
+    const wrong = fields.find(line => !mayFollow(head, line));
+    if (!join || !wrong) continue;
+
+    const joined = join(fields.map(({ text }) => text.replace(/^(?:- )?(\w+): ?/, '$1: ')).join(', '));
+    const outline = 'write the entry with its kind and its fields in one pair of braces: `{ KIND: …, FIELD: … }`';
+    const [from, to] = [head, fields.at(-1) ?? head].map(line => source.lineOf(placeOf(line)));
+    const hint =
+      hasPassword(joined) || /header/i.test(joined) ? outline : `write lines ${from} to ${to} as ${shown([joined])}`;
+    source.report(placeOf(wrong), 'yaml-syntax', 'this field stands outside of its entry', { hint, outline });
+    return true;
   }
-  return units.length > 0;
+  return false;
+}
+
+/** True if YAML allows a field in the column of `line` below `head`. */
+function mayFollow(head: Line, line: Line): boolean {
+  if (isItem(head) === isItem(line)) return line.indent === head.indent;
+  return /^- +[\w.-]+: /.test(head.text) && line.indent === head.indent + head.text.search(/\w/);
+}
+
+/** Returns a function that adds fields to an entry of one line. */
+function joinerOf(text: string): ((fields: string) => string) | undefined {
+  if (text.endsWith('}')) return fields => `${text.slice(0, -1).trimEnd()}, ${fields} }`;
+  const [, dash = '', key, value] = /^(- )?(?:([\w.-]+): +)?([^\s,{]*[^\s,:])$/.exec(text) ?? [];
+  if (value === undefined) return undefined;
+  if (dash !== '' && Object.hasOwn(kinds, key ?? 'unit'))
+    return fields => `- { ${key ?? 'unit'}: ${value}, ${fields} }`;
+  return key !== undefined && isUnitName(value) ? fields => `${dash}${key}: { unit: ${value}, ${fields} }` : undefined;
 }
 
 /** Says how a line with a key becomes part of the list above it. */
 function intoList({ text }: Line): string {
   const [key = ''] = text.split(':');
-  if (Object.hasOwn(commonFields.shape, key)) return 'indent it by two more spaces';
+  if (entryKeys.includes(key)) return 'start it in the same column as the kind of its entry';
+  if (Object.hasOwn(topFields.shape, key)) return 'move it to the top level, without indentation';
   return text.endsWith(':') ? 'put `- ` before it, and indent its fields by two more spaces' : 'put `- ` before it';
 }
 
@@ -94,7 +126,7 @@ function reportOtherForm(below: readonly Line[], source: Source): boolean {
       const item = line.text.slice(2).trim();
       const outline = 'write `NAME: { … }` in place of `- …`';
       const hint =
-        hasPassword(item) || /^\w+:\/\//.test(item) ? outline : `write this line as ${shown([withName(item)])}`;
+        hasPassword(item) || /^(\w+:)?\//.test(item) ? outline : `write this line as ${shown([withName(item)])}`;
       source.report(placeOf(line), 'yaml-syntax', 'a list item cannot stand among entries with names', {
         hint,
         outline,
@@ -106,7 +138,6 @@ function reportOtherForm(below: readonly Line[], source: Source): boolean {
 
 function withName(item: string): string {
   const [, kind, value = ''] = /^(?:\{ *)?([\w-]+): +([^,}]*)/.exec(item) ?? [];
-  if (item.startsWith('/')) return withName(`mount: ${item}`);
   if (kind === undefined) return `${nameOfUnit(item)}: ${completeUnitName(item)}`;
   if (value.startsWith('{')) return item;
   return `${nameOfCondition(kind, value)}: ${item.startsWith('{') ? item : `{ ${item} }`}`;

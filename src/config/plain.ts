@@ -16,6 +16,10 @@ export function wordOf(value: Plain | undefined): string {
   return value === undefined || typeof value === 'object' ? '' : String(value);
 }
 
+export function wordsIn(value: Plain | undefined): string[] {
+  return wordOf(value).match(/[^\s,]+/g) ?? [];
+}
+
 /** A hint fits on a few lines, so it never needs more values or a longer text. */
 const mostValues = 100;
 const longestText = 500;
@@ -43,6 +47,11 @@ export function plainOf(root: Node): Plain | undefined {
   };
   const value = convert(root);
   return budget < 0 ? undefined : value;
+}
+
+export function fieldsOf(node: Node): Fields | undefined {
+  const value = plainOf(node);
+  return isFields(value) ? value : undefined;
 }
 
 /** Writes a value as YAML on one line. */

@@ -8,6 +8,7 @@ import { createNameResolver, type Named } from './names.ts';
 import { synonymOf } from './other-words.ts';
 import { plainOf } from './plain.ts';
 import type { KindTable } from './kind-table.ts';
+import { adviceForColon } from './known-keys.ts';
 import { isThing } from './rewrite/things.ts';
 import type { Source } from './source-text.ts';
 import { entriesOf, entryOf, textOf, type Entry, type Node } from './yaml.ts';
@@ -75,7 +76,12 @@ function fromItems(items: readonly Node[], { source, kinds, earlier }: ListConte
   return listed;
 }
 
-const isUnit = (item: Node): boolean => isScalar(item) && isUnitName(completeUnitName(textOf(item)));
+/** A unit's name may have a colon, but `- start:true` is a field that lacks its space. */
+function isUnit(item: Node): boolean {
+  const text = textOf(item);
+  if (hasSuffix(item)) return !text.startsWith('unit:');
+  return isUnitName(completeUnitName(text)) && !adviceForColon(text);
+}
 
 /**
  * Names the first item of each unit. Two units can yield the same name, such as `a@b` and `a-b`, so the second gets its

@@ -126,7 +126,7 @@ function readFile(context: ListContext, isMain: boolean): FilePart | null {
   const prerequisites = entryOf(root, 'prerequisites')?.value;
   const services = entryOf(root, 'services');
   const only = (key: string) => key !== 'prerequisites' && key !== 'services';
-  const advise = (entry: Entry) => adviceForUnknown(entry, root, kinds);
+  const advise = (entry: Entry, map: Node) => (map === root ? adviceForUnknown(entry, root, kinds) : undefined);
   return {
     top: validate(topFields, root, source, { only, advise }) ?? {},
     prerequisites: readPrerequisites(prerequisites, context),
@@ -134,7 +134,7 @@ function readFile(context: ListContext, isMain: boolean): FilePart | null {
   };
 }
 
-function adviceForUnknown(entry: Entry, root: Node, kinds: KindTable): Advice {
+function adviceForUnknown(entry: Entry, root: Node, kinds: KindTable): Advice | undefined {
   if (entry.key.source === 'timeout' && !entryOf(root, 'deadline')) return general(adviceForTimeout);
   const unused = Object.keys(topFields.shape).filter(key => !entryOf(root, key));
   const misspelt = nearest(entry.key.source, unused);
@@ -144,7 +144,7 @@ function adviceForUnknown(entry: Entry, root: Node, kinds: KindTable): Advice {
   if (misspelt !== undefined && misspelt !== 'services') return {};
 
   const prerequisites = entryOf(root, 'prerequisites')?.value;
-  return rewriteTopKey(entry, surroundingOf(prerequisites, kinds)) ?? general(adviceForTop(entry, prerequisites));
+  return rewriteTopKey(entry, surroundingOf(prerequisites, kinds)) ?? adviceForTop(entry);
 }
 
 /**

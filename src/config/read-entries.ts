@@ -10,14 +10,21 @@ import type { Prerequisite, Service } from './config.ts';
 import type { Advice } from './diagnostic.ts';
 import * as fields from './fields.ts';
 import type { KindTable, TableKind } from './kind-table.ts';
-import { asList } from './habits.ts';
-import { adviceForKind, adviceForPrerequisite, adviceForServices, general } from './hints.ts';
+import { asList, fieldNames, mapAt } from './habits.ts';
+import {
+  adviceForKind,
+  adviceForName,
+  adviceForOtherKey,
+  adviceForPrerequisite,
+  adviceForServices,
+  general,
+} from './hints.ts';
 import type { Named } from './names.ts';
 import { meantBy } from './other-words.ts';
-import { oneLineOf, type Fields } from './plain.ts';
+import { fieldsOf, oneLineOf, type Fields } from './plain.ts';
 import { listPrerequisites, unitOf, type ListContext, type Listed } from './prerequisite-list.ts';
 import { rewriteEntry, rewriteSection, type Surrounding } from './rewrite/hint.ts';
-import { useCommand } from './rewrite/left-out.ts';
+import { reportStrayFields, type Row } from './rewrite/stray-fields.ts';
 import { allowedKeys } from './schema-paths.ts';
 import { Source, type SourceSpan } from './source-text.ts';
 import { didYouMean, reportUnknownKey, validate } from './validate.ts';
@@ -76,12 +83,28 @@ export function readPrerequisites(section: Node | undefined, context: ListContex
 
   const extra = listed[fields.mostPrerequisites];
   if (extra) source.report(extra.entry.key, 'too-many', `more than ${fields.mostPrerequisites} prerequisites`);
-  return listed.slice(0, fields.mostPrerequisites).map(({ entry, item }) =>
-    source.withOneRemedy(
-      () => readPrerequisite({ entry, item }, source, kinds),
-      () => rewriteEntry(entry, item, where),
-    ),
+  const kept = listed.slice(0, fields.mostPrerequisites);
+  const stray = reportStrayFields(
+    kept.map(each => asRow(each, context)),
+    source,
+    where,
   );
+  return kept
+    .filter((_, index) => !stray.has(index))
+    .map(({ entry, item }) =>
+      source.withOneRemedy(
+        () => readPrerequisite({ entry, item }, source, kinds),
+        () => adviceForName(entry) ?? rewriteEntry(entry, item, where),
+      ),
+    );
+}
+
+function asRow({ entry: { key, value }, item }: Listed, { kinds, earlier }: ListContext): Row {
+  const isComplete = entriesOf(value).some(field => Object.hasOwn(kinds, field.key.source));
+  if (!item && isNothing(value)) return { at: key, name: key.source, fields: {}, isComplete };
+  if (!item && !isComplete) return { at: key, fields: fieldsOf(mapAt(key, [[key.source, value]])), isComplete };
+  // In a drop-in, an item with fields replaces an earlier entry only if it has a name.
+  return { at: key, name: item && earlier.length === 0 ? undefined : key.source, fields: fieldsOf(value), isComplete };
 }
 
 /** Returns what a hint must know to show prerequisites that fit into `section` and are valid. */
@@ -204,7 +227,15 @@ export function readServices(
     return source.report(placeOf(value, key), 'wrong-type', message, adviceForServices(value, false));
   }
 
-  const services = value.items.flatMap(item => readService(item, source, kinds) ?? []);
+  const rows = value.items.map((at): Row => {
+    const given = isScalar(at) ? { unit: at.source } : fieldsOf(at);
+    return { at, fields: given, isComplete: given?.['unit'] !== undefined };
+  });
+  const isValid = (joined: Fields) => fields.serviceFields.safeParse(joined).success;
+  const stray = reportStrayFields(rows, source, { section: value, isValid });
+  const services = value.items
+    .filter((_, index) => !stray.has(index))
+    .flatMap(item => readService(item, source, kinds) ?? []);
   const firstLines = new Map<string, number>();
   for (const { name, at } of services) {
     const line = firstLines.get(name);
@@ -336,9 +367,10 @@ function reportNoKind(map: MapNode, owner: SourceSpan, { source, kinds, common, 
   const allowed = Object.keys(kinds).filter(key => isReady || kinds[key]?.onlyReady !== true);
   const advise = (word: string) => didYouMean(meantBy(word, allowed)) ?? adviceForKind(word);
 
-  let meant: Entry['key'] | undefined;
+  let meant: Entry | undefined;
   for (const entry of map.items.filter(({ key }) => !common.includes(key.source))) {
-    if (advise(entry.key.source) || !meantBy(entry.key.source, common)) meant ??= entry.key;
+    if (advise(entry.key.source) || fieldNames.includes(entry.key.source) || !meantBy(entry.key.source, common))
+      meant ??= entry;
     else reportUnknownKey(entry, map, source, { allowed: common });
   }
 
@@ -349,9 +381,9 @@ function reportNoKind(map: MapNode, owner: SourceSpan, { source, kinds, common, 
       ...general(hint),
     });
   }
-  const hint = advise(meant.source) ?? useCommand;
-  const outline = didYouMean(meantBy(meant.source, allowed));
-  return source.report(meant, 'unknown-kind', `unknown kind ${quote(meant.source)}`, { allowed, hint, outline });
+  const { key } = meant;
+  const advice = adviceForOtherKey(meant) ?? general(advise(key.source));
+  return source.report(key, 'unknown-kind', `unknown kind ${quote(key.source)}`, { allowed, ...advice });
 }
 
 /**

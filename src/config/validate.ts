@@ -5,8 +5,8 @@ import { nearest } from '../lib/nearest.ts';
 import { printable, quote } from '../lib/terminal-text.ts';
 import type { Advice, DiagnosticCode } from './diagnostic.ts';
 import { respell } from './habits.ts';
-import { adviceForKey, adviceForSeveral, general } from './hints.ts';
-import { meantBy } from './other-words.ts';
+import { adviceForKey, adviceForOtherKey, adviceForSeveral, general } from './hints.ts';
+import { meantBy, synonymOf } from './other-words.ts';
 import { oneLineOf, type Plain } from './plain.ts';
 import { allowedKeys, exampleAt } from './schema-paths.ts';
 import type { Source } from './source-text.ts';
@@ -20,8 +20,8 @@ interface Options {
    * Selects which keys of the YAML mapping to validate, and the others are ignored. By default all keys are validated.
    */
   readonly only?: (key: string) => boolean;
-  /** Returns a hint for an unknown key, in addition to the list of allowed keys. */
-  readonly advise?: (entry: Entry) => Advice;
+  /** Returns the advice for an unknown key. Empty advice says that the key has no other place in muster.yaml. */
+  readonly advise?: (entry: Entry, map: Node) => Advice | undefined;
 }
 
 /**
@@ -98,10 +98,12 @@ function outlineOf(issue: Issue, schema: Schema): string | undefined {
 /** Reports an unknown key with a "did you mean" hint. The hint never suggests a key that the mapping already has. */
 export function reportUnknownKey(entry: Entry, map: Node, source: Source, { allowed, advise }: Known): void {
   source.report(entry.key, 'unknown-key', `unknown key ${quote(entry.key.source)}`, () => {
-    const own = advise?.(entry);
+    const own = advise?.(entry, map);
     if (own?.hint !== undefined) return { allowed, ...own };
     const unused = allowed.filter(key => !entryOf(map, key));
-    return { allowed, ...general(adviceForKey(entry, map, allowed) ?? didYouMean(meantBy(entry.key.source, unused))) };
+    const hint = adviceForKey(entry, map, allowed) ?? didYouMean(synonymOf(entry.key.source, unused));
+    const other = hint === undefined && own === undefined ? adviceForOtherKey(entry) : undefined;
+    return { allowed, ...(other ?? general(hint ?? didYouMean(meantBy(entry.key.source, unused)))) };
   });
 }
 

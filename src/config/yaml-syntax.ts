@@ -1,6 +1,7 @@
 /** Turns the errors of the YAML parser into problems that point at the cause and say how to fix it. */
 import type { Document, ErrorCode, YAMLError } from 'yaml';
 import type { Problem } from './diagnostic.ts';
+import { adviceForColon } from './known-keys.ts';
 import { reportMixedForms } from './mixed-forms.ts';
 import { span, tokensOf, type Source, type SourceSpan } from './source-text.ts';
 
@@ -95,6 +96,8 @@ function problemOf({ code, message, pos: [start] }: YAMLError, text: string): Pr
     const hint = 'put quotes around the address and its port, such as `"[fd00::1]:3260"`';
     return ['yaml-syntax', 'YAML reads the brackets of this IPv6 address as a list', { hint, isGeneral: true }];
   }
+  const colon = adviceForColon(/^[\w-]+:\S+/.exec(text.slice(start, start + 200))?.[0] ?? '');
+  if (colon) return ['yaml-syntax', 'YAML reads this key and its value as one word', colon];
   if (message.startsWith('Missing ,')) {
     const hint = 'separate the entries by commas, or put quotes around a value with brackets or quotes in it';
     return ['yaml-syntax', 'a `,` is missing before this', { hint, isGeneral: true }];

@@ -82,7 +82,7 @@ export const problems = {
   'no-kind': {
     words: 'a prerequisite has nothing to wait for',
     cause: 'It has settings but no kind, such as `mount:` or `tcp:`.',
-    remedy: 'Add one of the kinds in the message.',
+    remedy: 'Add one of the kinds in the message, or move the settings into their entry.',
   },
   'two-kinds': {
     words: 'a prerequisite has two kinds',

@@ -38,7 +38,7 @@ export type ScenarioResult =
 export function readScenario(text: SourceText, config: Config): ScenarioResult {
   const source = new Source(text);
   const map = readMap(source);
-  const fields = map && validate(scenarioFields, map, source);
+  const fields = map && validate(scenarioFields, map, source, { advise: () => ({}) });
   const resolve = createNameResolver(config.prerequisites.map(asNamed));
   if (map) checkNames(map, config, resolve, source);
   const diagnostics = source.diagnostics();

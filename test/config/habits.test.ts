@@ -67,7 +67,7 @@ test.each([
   [one('path: /a, after: one other'), 'after: [one, other]'],
   [one('command: "test -e /a"'), 'there is no shell'],
   ['prerequisites:\n  a:\n    tcp: [fd00::12]:3260', 'put quotes around the address'],
-  ['prerequisites: { services: [pcsd.service] }', 'remove its indentation'],
+  ['prerequisites: { services: [pcsd.service] }', 'without indentation'],
   ['prerequisites: { after: iscsid.service }', 'must be a mapping'],
   ['services: [corosync, pacemaker, { unit: a, ready: { unit: b, start: yes } }]', '`start` is only for prerequisites'],
 ])('%s gets one message', (typed, words) => {

@@ -1,19 +1,19 @@
 /** Works out which prerequisites a person meant by an entry, a list item or a top-level key that muster refuses. */
-import { unitType } from '../../systemd/unit-name.ts';
+import { completeUnitName, isUnitName } from '../../systemd/unit-name.ts';
 import { asName } from '../derived-name.ts';
 import { prerequisiteName } from '../fields.ts';
 import { fieldNames } from '../habits.ts';
+import { adviceForColon } from '../known-keys.ts';
 import { plainWord } from '../other-words.ts';
-import { isFields, wordOf, type Fields, type Plain } from '../plain.ts';
-import { fromText, severalIn, type Remarks } from './bare-value.ts';
-import { isKind, kindMeantBy } from './keys.ts';
+import { isFields, wordOf, wordsIn, type Fields, type Plain } from '../plain.ts';
+import { isKind, kindMeantBy, type Remarks } from './keys.ts';
 import { fromFields } from './other-tools.ts';
-import { fromThing } from './things.ts';
+import { fromThing, isThing } from './things.ts';
 
 /** One prerequisite in muster's form. It has no name if the person gave none. */
 export interface Meant {
   readonly name?: string | undefined;
-  /** Undefined if muster has no guess. */
+  /** Undefined if muster does not know what is meant. */
   readonly fields: Fields | undefined;
 }
 
@@ -21,9 +21,21 @@ export interface Meant {
 const headings =
   /^(after|requires|wants|needs|dependson|dependencies|requirements|conditions|waitfor|services|units|tasks|checks|requiresmountsfor)$/;
 
+/** True if the key itself says that its value is something to wait for. */
+export const isKnownKey = (key: string): boolean =>
+  headings.test(plainWord(key)) || isThing(key) || kindOfKey(key) !== undefined;
+
+/** A text in a list of prerequisites is a unit. Several words need their suffixes, or they may be a command. */
+function unitsIn(text: Plain): Meant[] {
+  const words = wordsIn(text);
+  if (adviceForColon(wordOf(text))) return [{ fields: undefined }];
+  const areUnits = words.every(isUnitName) || (typeof text === 'string' && /^[a-z][\w@-]*(, ?[\w@-]+)*$/i.test(text));
+  return areUnits ? words.map(word => ({ fields: { unit: completeUnitName(word) } })) : [{ fields: undefined }];
+}
+
 export function meantByItem(item: Plain, remarks: Remarks): Meant[] {
   if (Array.isArray(item)) return item.flatMap(each => meantByItem(each, remarks));
-  if (!isFields(item)) return severalIn(wordOf(item)).map(text => ({ fields: ofText(text, '', remarks) }));
+  if (!isFields(item)) return unitsIn(item);
 
   const { name, ...rest } = item;
   if (typeof name === 'string') return [ofNamedItem(name, rest, remarks)];
@@ -32,6 +44,10 @@ export function meantByItem(item: Plain, remarks: Remarks): Meant[] {
   if (more.length === 0) return meantByEntry(key, value, remarks);
   // The fields of `- data:` are not indented far enough.
   if (value === null) return meantByEntry(key, Object.fromEntries(more), remarks);
+  // The same goes for those below `- data: { mount: … }` and `- store: a.service`.
+  const inner = isUnitName(wordOf(value)) ? { unit: value } : value;
+  if (isFields(inner) && hasKind(inner) && !isKnownKey(key) && more.every(([field]) => !(field in inner)))
+    return meantByEntry(key, { ...inner, ...Object.fromEntries(more) }, remarks);
   return [{ fields: fromFields(item, remarks) }];
 }
 
@@ -50,36 +66,38 @@ export function meantByEntry(key: string, value: Plain, remarks: Remarks): Meant
   if (fieldNames.includes(key) || /^(before|conflicts)$/i.test(key)) return [];
   if (isFields(value)) return ofMapping(key, value, remarks);
 
-  const name = nameFrom(key);
-  if (value === null) return [{ fields: /[./:]/.test(key) ? ofText(key, '', remarks) : undefined }];
-  const kind = exactKind(key) ?? exactKind(key.replace(/s$/, ''));
+  if (value === null) return isUnitName(key) ? unitsIn(key) : [];
+  const kind = kindOfKey(key);
   if (kind !== undefined) {
     const subjects = Array.isArray(value) && kind !== 'command' && !/^a(ll|ny)$/.test(kind) ? value : [value];
     return subjects.map(subject => ({ fields: fromFields({ [kind]: subject }, remarks) }));
   }
 
-  return [{ name, fields: ofValue(key, value, remarks) }];
+  const joined = joinItems(value);
+  if (joined) return ofMapping(key, joined, remarks);
+  return [{ name: nameFrom(key), fields: ofValue(key, value, remarks) }];
 }
 
-/** Returns what a text or a list under a name stands for. The name may say which kind is meant. */
+/** Joins the fields of one prerequisite, if each of them has a `- ` before it. */
+function joinItems(value: Plain): Fields | undefined {
+  if (!Array.isArray(value) || !value.every(isFields) || value.filter(hasKind).length > 1) return undefined;
+  const pairs = value.flatMap(Object.entries<Plain>);
+  return new Map(pairs).size === pairs.length ? Object.fromEntries(pairs) : undefined;
+}
+
+/** Only a known key says what a text stands for. A list under a name needs a kind in each part. */
 function ofValue(key: string, value: Plain, remarks: Remarks): Fields | undefined {
-  const text = wordOf(value);
-  const known = fromThing(key, text, remarks) ?? byName(key, text);
-  if (known) return known;
-  if (!Array.isArray(value) && severalIn(text).length === 1) return ofText(text, key, remarks);
-
-  const parts = meantByItem(value, remarks).map(({ fields }) => fields ?? null);
-  const [only] = parts;
-  return parts.length === 1 && isFields(only) ? only : { all: parts };
-}
-
-function byName(key: string, text: string): Fields | undefined {
-  if (/^(time|ntp|chrony)$/.test(key) && /^(true|yes|sync\w*)$/.test(text)) return { clock: 'synchronised' };
-  if (/^(host|server|gateway)$/.test(key) && /^[\w-]+$/.test(text)) return { ping: text };
-  return /^(running|started|active|enabled|true|yes)$/.test(text) ? { unit: key } : undefined;
+  if (Array.isArray(value)) return fromFields({ all: value }, remarks);
+  if (/^(host|server|gateway|gw)$/.test(key)) return { ping: value };
+  return alsoNames.test(key) ? fromFields({ [key]: value }, remarks) : fromThing(key, wordOf(value), remarks);
 }
 
 function underHeading(key: string, value: Plain, remarks: Remarks): Meant[] {
+  if (/mountsfor$/i.test(key))
+    return [value]
+      .flat()
+      .flatMap(wordsIn)
+      .map(mount => ({ fields: { mount } }));
   if (!isFields(value)) return meantByItem(value, remarks);
   const whole = fromFields({ [key]: value }, remarks);
   if (hasKind(whole) && !Object.values(value).some(isFields)) return [{ fields: whole }];
@@ -104,16 +122,14 @@ function ofMapping(key: string, value: Fields, remarks: Remarks): Meant[] {
   return [ofSubject(key, value, remarks)];
 }
 
-/** The key may be the subject, as in `iscsid: { condition: service_started }`. */
+/** The key may be the unit, as in `iscsid: { condition: service_started }`. */
 function ofSubject(key: string, value: Fields, remarks: Remarks): Meant {
-  const isSubject = unitType(key) !== undefined || /[/:]/.test(key) || saysState(value);
-  const subject = isSubject ? fromText(key, '', remarks) : undefined;
+  const isUnit = isUnitName(key) || saysState(value);
   const name = prerequisiteName.test(key) ? key : undefined;
-  return { name, fields: subject && fromFields({ ...subject, ...value }, remarks) };
+  return { name, fields: isUnit ? fromFields({ unit: completeUnitName(key), ...value }, remarks) : undefined };
 }
 
-const saysState = (fields: Fields): boolean =>
-  ['state', 'condition', 'running', 'enabled', 'start'].some(key => key in fields);
+const saysState = (fields: Fields): boolean => ['state', 'condition', 'running', 'start'].some(key => key in fields);
 
 /** goss has the kind first, then the subject, and then the state. Its `timeout` is that of one try, in milliseconds. */
 function ofGoss(kind: string, subject: string, state: Plain, remarks: Remarks): Fields {
@@ -121,11 +137,6 @@ function ofGoss(kind: string, subject: string, state: Plain, remarks: Remarks): 
   const limit = typeof timeout === 'number' && { tryTimeout: `${timeout}ms` };
   const target = kind === 'tcp' ? subject.replace(/^(tcp6?:)?(?=\d+$)/, '127.0.0.1:') : exec;
   return fromFields({ [kind]: target, ...rest, ...limit }, remarks);
-}
-
-function ofText(text: string, name: string, remarks: Remarks): Fields | undefined {
-  const fields = fromText(text, name, remarks);
-  return fields && fromFields(fields, remarks);
 }
 
 /** These words for a kind are as likely to be a name, as in `disk: /dev/sdb` or `gateway: 10.0.0.1`. */
@@ -137,5 +148,6 @@ function exactKind(key: string): string | undefined {
   return alsoNames.test(word) ? undefined : kindMeantBy(word, true);
 }
 
+const kindOfKey = (key: string): string | undefined => exactKind(key) ?? exactKind(key.replace(/s$/, ''));
 const hasKind = (fields: Fields): boolean => Object.keys(fields).some(isKind);
 const nameFrom = (key: string): string | undefined => (prerequisiteName.test(key) ? key : asName(key) || undefined);

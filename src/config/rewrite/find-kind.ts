@@ -1,8 +1,7 @@
 /** Finds the kind of a prerequisite that names it in the way of another tool. */
 import { hostAndPort } from '../../kinds/network.ts';
 import { wordOf, type Fields } from '../plain.ts';
-import { fromText, type Remarks } from './bare-value.ts';
-import { commonKeys, isAmong, isKind, kindMeantBy, pollingKeys, renamed, split } from './keys.ts';
+import { commonKeys, isKind, kindMeantBy, renamed, type Remarks } from './keys.ts';
 import { fromThing } from './things.ts';
 import { isOff } from './wanted-state.ts';
 
@@ -18,7 +17,6 @@ export function withKind(typed: Fields, remarks: Remarks): Fields {
   const fields = withTarget(withoutTypeKey(typed));
   if (Object.keys(fields).some(isKind)) return fields;
 
-  if (/^iqn\.\d/.test(wordOf(fields['target']))) return renamed(fields, 'target', 'iscsi');
   for (const [key, value] of Object.entries(fields)) {
     const rest = Object.fromEntries(Object.entries(fields).filter(([other]) => other !== key));
     const thing = fromThing(key, wordOf(value), remarks, rest);
@@ -27,19 +25,7 @@ export function withKind(typed: Fields, remarks: Remarks): Fields {
     const kind = commonKeys.includes(key) ? undefined : kindMeantBy(key);
     if (kind) return renamed(fields, key, kind);
   }
-  return byValue(fields, remarks);
-}
-
-/** A key such as `stopped` or `udp` would lose its meaning if only its value counted. */
-const plainKey = /^(?!no|un|absent|missing|stop|inactive|conflict|before|udp)[\w-]+$/i;
-
-/** Guesses the kind from the value of the one unknown key, as in `storage: /dev/sdb`. A plain word proves nothing. */
-function byValue(fields: Fields, remarks: Remarks): Fields {
-  const [shared, unknown] = split(fields, key => isAmong(key, [...commonKeys, ...pollingKeys]));
-  const [[key, value] = ['', null], ...more] = Object.entries(unknown);
-  const isTelling = more.length === 0 && plainKey.test(key) && /^\S*[/:.]\S+$/.test(wordOf(value));
-  const guess = isTelling ? fromText(wordOf(value), key, remarks) : undefined;
-  return guess ? { ...guess, ...shared } : fields;
+  return fields;
 }
 
 /** Turns `type: mount, path: /srv` into `mount: /srv`. */

@@ -7,13 +7,12 @@ import { nameOfFields, uniqueNames } from '../derived-name.ts';
 import type { Advice } from '../diagnostic.ts';
 import { isFields, oneLineOf, pairsOf, plainOf, type Fields, type Plain } from '../plain.ts';
 import { entriesOf, entryOf, isNothing, type Entry, type Node } from '../yaml.ts';
-import type { Remarks } from './bare-value.ts';
-import { meantByEntry, meantByItem, type Meant } from './entries.ts';
-import { isKind, kindMeantBy } from './keys.ts';
+import { isKnownKey, meantByEntry, meantByItem, type Meant } from './entries.ts';
+import { isKind, kindMeantBy, type Remarks } from './keys.ts';
 
 /** The place that the rewritten prerequisites must fit into. */
 export interface Surrounding {
-  /** The value of `prerequisites`. */
+  /** The value of `prerequisites` or `services`. */
   readonly section: Node | undefined;
   readonly isValid: (fields: Fields) => boolean;
 }
@@ -27,24 +26,20 @@ interface Rewritten {
 function rewrite(
   node: Node,
   { isValid }: Surrounding,
-  guess: (typed: Plain, remarks: Remarks) => Meant[],
+  translate: (typed: Plain, remarks: Remarks) => Meant[],
 ): Rewritten | undefined {
   const typed = plainOf(node);
   if (typed === undefined || mayBeSecret(typed)) return undefined;
 
   const remarks: Remarks = new Set();
-  const meant = guess(typed, remarks);
+  const meant = translate(typed, remarks);
   const isUsable = (one: Meant): one is Valid =>
     one.fields !== undefined && !mayBeSecret(one.fields) && isValid(one.fields);
-  if (meant.length === 0 || !meant.every(isUsable)) return undefined;
-
-  const seemsLimited = ({ fields }: Valid): boolean => 'timeout' in fields && !('required' in fields);
-  if (meant.some(seemsLimited)) remarks.add('a boot waits beyond `timeout`, unless you add `required: false`');
-  return { meant, remarks };
+  return meant.length > 0 && meant.every(isUsable) ? { meant, remarks } : undefined;
 }
 
 /** Any header may be a secret. A password is no longer recognised once a hint has quoted it or made a name of it. */
-function mayBeSecret(value: Plain): boolean {
+export function mayBeSecret(value: Plain): boolean {
   if (typeof value === 'string') return redactFileText(value) !== value;
   if (Array.isArray(value)) return value.some(mayBeSecret);
   if (!isFields(value)) return false;
@@ -62,7 +57,8 @@ export function rewriteEntry({ key, value }: Entry, item: Node | undefined, wher
 }
 
 /** "Did you mean" is the shorter hint for a key that is only misspelt. */
-function onlyRenamesKeys(value: Node, { meant: [first, second], remarks }: Rewritten): boolean {
+function onlyRenamesKeys(value: Node, found: Rewritten): boolean {
+  const [first, second] = found.meant;
   const typed = plainOf(value);
   if (!first || second || !isFields(typed) || entryOf(value, '<<') || 'host' in typed) return false;
 
@@ -70,17 +66,15 @@ function onlyRenamesKeys(value: Node, { meant: [first, second], remarks }: Rewri
   const kind = renamed.find(isKind);
   const isMisspelt = Object.keys(typed).some(key => kindMeantBy(key) === kind);
   // An unknown kind hides the problems of the other keys.
-  if (kind !== undefined && (renamed.length > 1 || remarks.size > 0 || !isMisspelt)) return false;
+  if (kind !== undefined && (renamed.length > 1 || remarksOf(found).length > 0 || !isMisspelt)) return false;
   return isDeepStrictEqual(Object.values(typed), Object.values(first.fields));
 }
 
-/** Returns the hint for an unknown top-level key that says what to wait for. */
+/** Returns the hint for a top-level key under which other tools say what to wait for. */
 export function rewriteTopKey({ key, value }: Entry, where: Surrounding): Advice | undefined {
+  if (!isKnownKey(key.source)) return undefined;
   const found = rewrite(value, where, (typed, remarks) => meantByEntry(key.source, typed, remarks));
-  // Any word could be a unit, so a word under an unknown key proves nothing.
-  const isWild = (one: Valid) => one.name !== undefined && 'unit' in one.fields && entriesOf(value).length === 0;
-  if (!found || found.meant.some(isWild)) return undefined;
-  return adviceFrom('remove it, and add under `prerequisites:`', found, where);
+  return found && adviceFrom('remove it, and add under `prerequisites:`', found, where);
 }
 
 /** Returns the hint for a `prerequisites` that is one text. */
@@ -92,7 +86,7 @@ export function rewriteSection(section: Node, where: Surrounding): Advice | unde
   return { hint: withRemarks(list(items), found), outline: list(items.map(outlineOf)) };
 }
 
-function adviceFrom(lead: string, found: Rewritten, { section }: Surrounding, replaced?: Node): Advice {
+export function adviceFrom(lead: string, found: Rewritten, { section }: Surrounding, replaced?: Node): Advice {
   const unique = uniqueNames(entriesOf(section).flatMap(({ key }) => (key === replaced ? [] : key.source)));
   const asEntry = ({ name, fields }: Valid): Fields => ({ [name ?? unique(nameOfFields(fields))]: fields });
   const values = found.meant.map(isSeq(section) ? asItem : asEntry);
@@ -125,6 +119,11 @@ function outlineOf(value: Plain): Plain {
   return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, outlineOf(inner)]));
 }
 
-function withRemarks(sentence: string, { remarks }: Rewritten): string {
-  return printable([sentence, ...remarks].join('; '));
+function remarksOf({ meant, remarks }: Rewritten): string[] {
+  const seemsLimited = meant.some(({ fields }) => 'timeout' in fields && !('required' in fields));
+  return seemsLimited ? [...remarks, 'a boot waits beyond `timeout`, unless you add `required: false`'] : [...remarks];
+}
+
+function withRemarks(sentence: string, found: Rewritten): string {
+  return printable([sentence, ...remarksOf(found)].join('; '));
 }

@@ -5,6 +5,8 @@ import { meantBy, synonymOf } from '../other-words.ts';
 import type { Fields, Plain } from '../plain.ts';
 import { allowedKeys } from '../schema-paths.ts';
 
+/** Sentences that a hint adds, because the rewritten entry has a limit or leaves something out. */
+export type Remarks = Set<string>;
 export type Pair = readonly [key: string, value: Plain];
 
 export const isKind = (key: string): key is KindKey => Object.hasOwn(kinds, key);

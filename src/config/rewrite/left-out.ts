@@ -1,7 +1,5 @@
 /** Says what to do about a field that a kind does not have, and for which muster has no other word. */
 import type { KindKey } from '../../kinds/spec.ts';
-import { fieldNames } from '../habits.ts';
-import { isFields, wordOf, type Plain } from '../plain.ts';
 import { isOff } from './wanted-state.ts';
 
 /** Keys of other tools that muster has no use for. Each hint applies only beside its kind. */
@@ -51,16 +49,4 @@ export function needlessHint(key: string, allowed: readonly string[]): string | 
 /** True for `enabled: false`, `skip: true` and the like. */
 export function switchesOff(key: string, value: string): boolean {
   return /^(enabled?|when|if)$/.test(key) ? isOff(value) : /^(disabled?|skip|ignore)$/.test(key) && !isOff(value);
-}
-
-export const useCommand = 'to check what no kind covers, add an entry with `command: [PROGRAM, ARGUMENT]`';
-
-/** Returns why a rewritten entry lacks this field. Returns undefined if the entry would mean something else without it. */
-export function whyLeftOut(kind: KindKey, key: string, value: Plain): string | undefined {
-  const isMisplaced = isFields(value) || value === null || fieldNames.includes(key) || !/^[\w-]+$/.test(key);
-  if (isMisplaced || /^(name|before|absent)$/.test(key) || value === 'inactive') return undefined;
-  if (switchesOff(key, wordOf(value))) return undefined;
-  // Without `running: false` or the like, the entry would wait for the opposite.
-  if (isOff(value)) return needlessHint(key, [kind]);
-  return needlessHint(key, [kind]) ?? `\`${kind}\` has no field \`${key}\`; ${useCommand}`;
 }

@@ -4,12 +4,23 @@
  */
 import { kinds, type KindKey } from '../../kinds/spec.ts';
 import { withoutComposeWord, wordsOfLine } from '../../lib/command-line.ts';
+import { isUnitName } from '../../systemd/unit-name.ts';
 import { meantBy, plainWord } from '../other-words.ts';
 import { isFields, wordOf, type Fields, type Plain } from '../plain.ts';
-import { devicePath, fromText, type Remarks } from './bare-value.ts';
 import { asMountPoint, withKind } from './find-kind.ts';
-import { commonKeys, isAmong, isKind, isShared, kindMeantBy, ownKeys, pollingKeys, split, type Pair } from './keys.ts';
-import { needlessHint, whyLeftOut } from './left-out.ts';
+import {
+  commonKeys,
+  isAmong,
+  isKind,
+  isShared,
+  kindMeantBy,
+  ownKeys,
+  pollingKeys,
+  split,
+  type Pair,
+  type Remarks,
+} from './keys.ts';
+import { needlessHint } from './left-out.ts';
 import { unwrapped } from './nested.ts';
 import { fromThing } from './things.ts';
 import { withoutStates } from './wanted-state.ts';
@@ -78,6 +89,13 @@ function completed(fields: Fields): Fields {
   return hasOffset ? { daemon: 'chrony', ...fields } : fields;
 }
 
+/** Turns the names that fstab and lsblk have for a disk into its path. */
+function devicePath(text: string): string {
+  if (/^((sd|vd|xvd)[a-z]+\d*|(nvme|md|drbd)\d\w*)$/.test(text)) return `/dev/${text}`;
+  if (/^mpath\w+$/.test(text)) return `/dev/mapper/${text}`;
+  return text.replace(/^(UUID|LABEL|PARTUUID|PARTLABEL)=/, (_, tag: string) => `/dev/disk/by-${tag.toLowerCase()}/`);
+}
+
 /** For each kind, the function that writes its subject as muster wants it. */
 const subjects: Partial<Record<KindKey, (text: string) => Plain>> = {
   clock: text => text.replace(/^(true|yes|sync\w*|ntp)$/, 'synchronised'),
@@ -95,8 +113,8 @@ function asSubject(kind: KindKey, value: Plain, remarks: Remarks): Plain {
   if (!kinds[kind].parts) return value;
 
   const asPart = (part: Plain): Plain => {
-    const fields = isFields(part) ? part : fromText(wordOf(part), '', remarks);
-    return fields ? fromFields(fields, remarks) : part;
+    if (isFields(part)) return fromFields(part, remarks);
+    return isUnitName(wordOf(part)) ? { unit: part } : part;
   };
   if (Array.isArray(value)) return value.map(asPart);
   return kind === 'not' ? asPart(value) : value;
@@ -112,7 +130,7 @@ function asField(kind: KindKey, key: string, value: Plain, remarks: Remarks): Pa
     return [];
   }
 
-  const lack = allowed.includes(meant) ? undefined : whyLeftOut(kind, key, value);
+  const lack = allowed.includes(meant) || isFields(value) ? undefined : needlessHint(key, [kind]);
   if (lack !== undefined) {
     remarks.add(lack);
     return [];

@@ -1,11 +1,11 @@
 /** Says how muster waits for things that have no kind of their own, such as a ZFS pool or a container. */
 import { unitType } from '../../systemd/unit-name.ts';
 import { wordOf, type Fields } from '../plain.ts';
-import { fromText, type Remarks } from './bare-value.ts';
+import type { Remarks } from './keys.ts';
 
 interface Thing {
   readonly keys: RegExp;
-  readonly as: (subject: string, remarks: Remarks) => Fields | undefined;
+  readonly as: (subject: string) => Fields;
   readonly remark?: string;
 }
 
@@ -13,10 +13,7 @@ const device = (folder: string) => (name: string) => ({ device: name.startsWith(
 const program =
   (...words: string[]) =>
   (name: string) => ({ command: [...words, name] });
-const server =
-  (port: number): Thing['as'] =>
-  (text, remarks) =>
-    /^[\w.-]+$/.test(text) ? { tcp: `${text}:${port}` } : fromText(text, 'server', remarks);
+const server = (port: number) => (text: string) => ({ tcp: text.replace(/^([\w.-]+)(:\/.*)?$/, `$1:${port}`) });
 
 const things: readonly Thing[] = [
   {
@@ -38,7 +35,11 @@ const things: readonly Thing[] = [
   { keys: /^(md|mdadm|mdraid|raid)$/, as: device('/dev/') },
   { keys: /^uuid$/i, as: device('/dev/disk/by-uuid/') },
   { keys: /^wwid$/i, as: device('/dev/disk/by-id/dm-uuid-mpath-') },
-  { keys: /^nfs$/, as: server(2049) },
+  {
+    keys: /^nfs$/,
+    as: server(2049),
+    remark: '`tcp` checks only the server; if this node mounts the export, use `mount` with its mount point',
+  },
   {
     keys: /^(qnetd|qdevice)$/,
     as: server(5403),
@@ -80,6 +81,5 @@ export function fromThing(key: string, subject: string, remarks: Remarks, rest: 
     remarks.add('one node can start alone only with `required: false`');
     return { command: ['drbdadm', 'cstate', subject], contains: '^Connected', ...others };
   }
-  const fields = thing.as(subject, remarks);
-  return fields && { ...fields, ...rest };
+  return { ...thing.as(subject), ...rest };
 }

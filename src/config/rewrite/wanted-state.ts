@@ -1,7 +1,7 @@
 /** Translates the keys of other tools that say which state is wanted, or what happens without it. */
 import { plainWord } from '../other-words.ts';
 import { wordOf, type Fields, type Plain } from '../plain.ts';
-import type { Remarks } from './bare-value.ts';
+import type { Remarks } from './keys.ts';
 
 export const isOff = (value: Plain | undefined): boolean => /^(false|no|off)$/i.test(wordOf(value));
 

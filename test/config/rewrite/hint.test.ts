@@ -15,12 +15,8 @@ function expectOneStep(typed: string, meant: string): void {
 
 describe('following the hint gives a valid file with the meaning of the person', () => {
   test.each([
-    ['- iscsid\n- /srv/data', '- iscsid\n- mount: /srv/data'],
-    ['- /dev/sdb\n- /run/app/ready', '- device: /dev/sdb\n- path: /run/app/ready'],
-    ['- http://nas:8080/health', '- http: http://nas:8080/health'],
     ['- a.service b.service', '- a\n- b'],
     ['- mount /srv/data', '- mount: /srv/data'],
-    ['- systemctl is-active a', '- command: [systemctl, is-active, a]'],
     ['- name: data\n  mount: /srv/data', 'data: { mount: /srv/data }'],
     ['- name: iscsid\n- name: multipathd.service', '- iscsid\n- multipathd'],
     ['- name: iscsid\n  state: started', '- { unit: iscsid, start: true }'],
@@ -35,22 +31,15 @@ describe('following the hint gives a valid file with the meaning of the person',
     ['- { host: nas, port: 2049 }', '- tcp: nas:2049'],
     ['- shell: multipath -ll | grep -q active', '- command: [sh, -c, "multipath -ll | grep -q active"]'],
     ['- mount: [/a, /b]', '- mount: /a\n- mount: /b'],
-    ['- moutn: /srv/data', 'moutn: { mount: /srv/data }'],
     ['- mount: /srv/a\n- { path: /b, after: [/srv/a] }', '- mount: /srv/a\n- { path: /b, after: [mount-srv-a] }'],
     ['- iscsid\ndata: { mount: /srv/data }', '- iscsid\n- data: { mount: /srv/data }'],
     ['a: a.service\n- mount: /srv/data\n- b', '- a\n- mount: /srv/data\n- b'],
-    ['san: 10.9.0.1:3260', 'san: { tcp: "10.9.0.1:3260" }'],
-    ['ring: 10.77.0.11', 'ring: { address: 10.77.0.11 }'],
     ['gateway: 10.77.0.1', 'gateway: { ping: 10.77.0.1 }'],
-    ['nginx: running', '- nginx'],
     ['- host: nas', 'host: { ping: nas }'],
     ['- port: 3260', '- tcp: 127.0.0.1:3260'],
     ['clock: true', '- clock: synchronised'],
     ['- a.service\n  required: false', '- { unit: a, required: false }'],
     ['- mount: /a\ntimeout: 30s', '- { mount: /a, timeout: 30s }'],
-    ['a: a.service\n- /srv/b', '- a\n- mount: /srv/b'],
-    ['net: bond0', 'net: { link: bond0 }'],
-    ['store: mystore', 'store: mystore.service'],
     ['mount: /srv/data\ntcp: nas:2049', '- mount: /srv/data\n- tcp: nas:2049'],
     ['services: [mystore]', '- mystore'],
     ['mounts: [/a, /b]', '- mount: /a\n- mount: /b'],
@@ -70,7 +59,6 @@ describe('following the hint gives a valid file with the meaning of the person',
     ],
     ['a: { luks: data }\nb: { container: web }', 'a: { device: /dev/mapper/data }\nb: { command: [docker, top, web] }'],
     ['a: { disk: UUID=3f1c }\nb: { device: sdb1 }', 'a: { device: /dev/disk/by-uuid/3f1c }\nb: { device: /dev/sdb1 }'],
-    ['a: { storage: /dev/sdb, timeout: 60 }', 'a: { device: /dev/sdb, timeout: 60s }'],
     ['a: { url: nas:8080/health }', 'a: { http: "http://nas:8080/health" }'],
     ['a: { route: default, gateway: 10.0.0.1, interface: eth0 }', 'a: { route: default, via: 10.0.0.1, dev: eth0 }'],
     ['a: { dns: nas, ip: 10.0.0.5 }', 'a: { resolve: nas, to: 10.0.0.5 }'],
@@ -90,11 +78,6 @@ describe('following the hint gives a valid file with the meaning of the person',
       'a: { device: /dev/vg0/data }\nb: { device: /dev/mapper/m }',
     ],
     [
-      'a: { target: iqn.2020-01.com.example:a }\nb: { target: b.target }',
-      'a: { iscsi: "iqn.2020-01.com.example:a" }\nb: b.target',
-    ],
-    ['a: { postgres: "db:5432" }\nb: { watchdog: /dev/watchdog }', 'a: { tcp: "db:5432" }\nb: { path: /dev/watchdog }'],
-    [
       'a: { network: online }\nb: { sysctl: vm.swappiness }',
       'a: network-online.target\nb: { path: /proc/sys/vm/swappiness }',
     ],
@@ -103,16 +86,13 @@ describe('following the hint gives a valid file with the meaning of the person',
     ['a: { mount: /a, timeout: infinity }', 'a: { mount: /a }'],
     ['- interface: eth0\n- interface: eth1', '- link: eth0\n- link: eth1'],
     ['a: { command: pg_isready -q, user: pg }', 'a: { command: [runuser, -u, pg, --, pg_isready, -q] }'],
-    ['a: unix:///run/a\nb: /run/b.sock', 'a: { unix: /run/a }\nb: { unix: /run/b.sock }'],
-    ['a: LABEL=data\nb: { disk: mpatha }', 'a: { device: /dev/disk/by-label/data }\nb: { device: /dev/mapper/mpatha }'],
     [
-      'a: iqn.2020-01.com.example\nb: nas.example.com',
-      'a: { iscsi: iqn.2020-01.com.example }\nb: { ping: nas.example.com }',
+      'a: { disk: LABEL=data }\nb: { disk: mpatha }',
+      'a: { device: /dev/disk/by-label/data }\nb: { device: /dev/mapper/mpatha }',
     ],
-    ['a: /usr/local/bin/ok\nntp: true', 'a: { command: [/usr/local/bin/ok] }\nntp: { clock: synchronised }'],
+    ['script: /usr/local/bin/ok\nntp: true', 'script: { command: [/usr/local/bin/ok] }\nntp: { clock: synchronised }'],
     ['a: { drbd: /dev/drbd0 }\nb: { luks: /dev/dm-0 }', 'a: { device: /dev/drbd0 }\nb: { device: /dev/dm-0 }'],
     ['- { name: iscsid, type: service }', '- iscsid'],
-    ['a: [/srv/a]', 'a: { mount: /srv/a }'],
     ['wait_for: { host: nas, port: 22 }', '- tcp: nas:22'],
     ['a: { unit: a, running: false }', 'a: { unit: a, state: inactive }'],
     ['a: { unit: a, restart: always, on_failure: abort }', 'a: { unit: a, required: true }'],
@@ -141,7 +121,6 @@ describe('following the hint gives a valid file with the meaning of the person',
   test.each([
     ['prerequisites: a.service b.service', '- a\n- b'],
     ['prerequisites: iscsid', '- iscsid'],
-    ['prerequisites: [a, /srv/data]', '- a\n- mount: /srv/data'],
     ['prerequisites: [a, b.service]\n  - mount: /srv/data', '- a\n- b\n- mount: /srv/data'],
     ['prerequisites: [a]\n  data: { mount: /srv/data }', '- a\n- data: { mount: /srv/data }'],
     ['prerequisites: [a]\nmount: /srv/data', '- a\n- mount: /srv/data'],
@@ -165,6 +144,78 @@ describe('following the hint gives a valid file with the meaning of the person',
   ])('in services: %j', (typed, meant) => expectOneStep(top(typed), top(meant)));
 });
 
+describe('a known field in the wrong place gets the corrected lines', () => {
+  test.each([
+    '- a.service\n- start: true\n- timeout: 5min',
+    '- unit: a\n  start: true\n- timeout: 5min',
+    '- a\n  - start: true\n  - timeout: 5min',
+    '- a\nstart: true\ntimeout: 5min',
+    '- a\n  start:true\n  timeout: 5min',
+    '- unit: a\n    start: true\n    timeout: 5min',
+    '- { unit: a, start: true }\n  timeout: 5min',
+    '- a: a.service\n  start: true\n  timeout: 5min',
+    '- a:\n    unit: a\n    start: true\n  timeout: 5min',
+    'a: a.service\nstart: true\ntimeout: 5min',
+    'a: a.service\n  start: true\n  timeout: 5min',
+    'a:\nunit: a\nstart: true\ntimeout: 5min',
+    'a:\n  - unit: a\n  - start: true\n  - timeout: 5min',
+    '- { unit: a, start:true, timeout: 5min }',
+    '- unit: a\n  start:true\n  timeout: 5min',
+    '- unit: a\n  timeout: 5min\n  start:true',
+  ])('%j', typed => {
+    const meant = under('- { unit: a, start: true, timeout: 5min }');
+    expectOneStep(under(typed), meant);
+    expectOneStep(under(typed).replaceAll('\n', '\r\n'), meant);
+  });
+
+  const retried = 'services: [corosync, { unit: pacemaker, attempts: 5 }]';
+  test.each([
+    ['prerequisites:\n- a\n- deadline: 5min', 'prerequisites: [a]\ndeadline: 5min'],
+    ['prerequisites: [{ unit: a, bootWait: 3s }]', 'prerequisites: [a]\nbootWait: 3s'],
+    ['prerequisites: [unit:a.service]', 'prerequisites: [a]'],
+    ['requireQuorum: true', 'stack: { requireQuorum: true }'],
+    ['onFailure: stop', 'stack: { onFailure: stop }'],
+    ['stack: { attempts: 2, maxUncleanBoots: 3 }', 'stack: { attempts: 2 }\nrejoin: { maxUncleanBoots: 3 }'],
+    ['services:\n- corosync\n- pacemaker\n- attempts: 5', retried],
+    ['services:\n- corosync\n- pacemaker\n  attempts: 5', retried],
+  ])('%j', (typed, meant) => expectOneStep(top(typed), top(meant)));
+
+  test('in a drop-in, they still replace the earlier entry', () => {
+    const texts = ['- a', '- a\n- required: false'].map(text => ({ file: 'f', text: under(text) }));
+    expect(readConfig(texts).diagnostics?.[0]?.hint).toContain('`- a: { unit: a, required: false }`');
+  });
+
+  test.each(['- a\n- start:true', '- a.service\n  start:true'])('%j names the missing space', typed => {
+    expect(read(under(typed)).diagnostics?.[0]?.hint).toContain('`start: true`');
+  });
+});
+
+describe.each<[string, (line: string) => string]>([
+  ['at the top level', top],
+  ['as an entry', under],
+  ['as an item', line => under(`- ${line}`)],
+  ['as a kind', line => under(`a:\n  ${line}`)],
+  ['beside a kind', line => under(`- unit: a\n  ${line}`)],
+])('a foreign key %s', (_, place) => {
+  test.each(['/usr/local/sbin/zqx.sh', '/srv/zqx', 'http://zqx/', 'zqx:25', 'zqx.example.com', 'mail -s zqx root'])(
+    'with the value %s gets what is allowed, and no guess',
+    value => {
+      const { diagnostics } = read(place(`whatever: ${value}`));
+      expect(diagnostics?.[0]?.allowed).toBeDefined();
+      expect(JSON.stringify(diagnostics)).not.toContain('zqx');
+    },
+  );
+
+  test.each([
+    ['on_failure: /usr/local/sbin/page-me.sh', 'has no hooks'],
+    ['on_failure: { exec: /usr/local/sbin/page-me.sh }', 'has no hooks'],
+    ['notify: root@example.com', 'has no hooks'],
+    ['log: /var/log/cluster-start.log', 'journalctl'],
+  ])('%s is told where that belongs', (line, words) => {
+    expect(read(place(line)).diagnostics?.[0]?.hint).toContain(words);
+  });
+});
+
 test('only the wrong item of a list is underlined', () => {
   expect(read(under('- iscsid\n- /srv/data')).diagnostics).toMatchObject([{ line: 4, column: 5, length: 9 }]);
 });
@@ -176,8 +227,12 @@ test('no hint repeats a header', () => {
 });
 
 test.each([
-  ['zqx: zqx:3260', 'write this entry as `NAME: { tcp: … }`'],
-  ['- /srv/zqx', 'write this item as `- mount: …`'],
+  ['zqx: { host: zqx, port: 3260 }', 'write this entry as `NAME: { tcp: … }`'],
+  ['- mounts: [/srv/zqx]', 'write this item as `- mount: …`'],
+  ['- zqx\n- description: zqx', 'join it with the entry before it: `- { unit: …, description: … }`'],
+  ['- mount:/zqx', 'put a `:` and a space after the key: `mount: …`'],
+  ['- deadline: zqx', 'move it to the top level, without indentation: `deadline: …`'],
+  ['- zqx\n  description: zqx', expect.stringContaining('one pair of braces')],
   ['- { name: zqx, command: zqx -k zqx }', 'write this item as `- NAME: { command: […, …, …] }`'],
   ['zqx: { mount: /zqx, timout: 5s }', 'did you mean `timeout`?'],
   ['zqx: { mount: /zqx, timeout: zqx }', 'write a value such as `30s`'],
@@ -190,6 +245,8 @@ test.each([
 });
 
 test.each([
+  '- http: https://user:hunter2@nas/\n- timeout: 5s',
+  '- { http: "http://nas/", headers: { Key: hunter2 } }\n  timeout: 5s',
   'a: { command: PGPASSWORD="hunter2" psql -c x }',
   'a:\n  shell: tool --password "hunter2" | grep ok',
   'a: a.service\n- https://user:hunter2@nas/health',
@@ -205,8 +262,6 @@ test.each([
   ['a: { iscsi: any, host: 10.9.0.1 }', 'cannot choose one'],
   ['a: { multipath: mpatha, min_paths: 2 }', '`a: { device: /dev/mapper/mpatha }`; one working path is enough'],
   ['- { url: "https://bmc/", validate_certs: false }', '`- http: "https://bmc/"`; muster always verifies'],
-  ['a: { interface: bond0, mtu: 9000 }', '`link` has no field `mtu`; to check what no kind covers'],
-  ['a: { iscsi: any, lun: 0 }', '`iscsi` has no field `lun`'],
   ['a: { command: [x], env: { A: b } }', '`env, NAME=VALUE`'],
   ['a: { address: 10.0.0.1, interface: bond0 }', 'is met on any interface'],
   ['- nfs: nas:/export', '`tcp` checks only the server'],
@@ -217,7 +272,6 @@ test.each([
   ['a: { tcp: "a:1", skip: true }', 'put `#` before its lines'],
   ['a: { host: a, port: 1, timeout: 3min }', 'unless you add `required: false`'],
   ['a: { disk: /dev/md0, timeout: 90s }', 'unless you add `required: false`'],
-  ['a: { ceph: healthy }', '`command: [PROGRAM, ARGUMENT]`'],
   ['a: { mount: /a, source: "nas:/a" }', 'belongs in /etc/fstab'],
   ['a: { mount: /a, start: true }', '`{ unit: srv-data.mount, start: true }`'],
   ['a: { http: "https://bmc/", insecure: true }', '`ca: FILE`'],

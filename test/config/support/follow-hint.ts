@@ -13,7 +13,7 @@ import {
 } from 'yaml';
 import type { Diagnostic } from '../../../src/config/diagnostic.ts';
 
-type Step = (file: Document, place: Place, snippets: readonly string[]) => void;
+type Step = (file: Document, place: Place, snippets: readonly string[], advice: string) => void;
 /** The nodes around the underlined text, the outermost first. */
 type Place = readonly (Node | Pair)[];
 
@@ -24,14 +24,19 @@ function childrenOf(snippet: string): unknown[] {
 }
 
 /** Replaces the entry or item that is `depth` collections deep. */
-function replace(place: Place, depth: number, snippets: readonly string[]): void {
+function replace(
+  place: Place,
+  depth: number,
+  snippets: readonly string[],
+  { before, count } = { before: 0, count: 1 },
+): void {
   const parent = place.filter(node => isMap(node) || isSeq(node)).at(depth);
   const items: unknown[] = parent?.items ?? [];
   const index = items.findIndex(item => place.includes(item as Node));
-  items.splice(index, 1, ...snippets.flatMap(childrenOf));
+  items.splice(index - before, before + count, ...snippets.flatMap(childrenOf));
 }
 
-const addPrerequisites: Step = (file, _place, snippets) => {
+const addPrerequisites = (file: Document, snippets: readonly string[]): void => {
   const section = file.get('prerequisites');
   if (isMap(section) || isSeq(section)) (section.items as unknown[]).push(...snippets.flatMap(childrenOf));
   else file.set('prerequisites', parseDocument(snippets.join('\n')).contents);
@@ -40,12 +45,25 @@ const addPrerequisites: Step = (file, _place, snippets) => {
 const steps: readonly (readonly [RegExp, Step])[] = [
   [/^write this (entry|item) as /, (_, place, snippets) => replace(place, 1, snippets)],
   [/^write `[\w-]+: [^`]*`$/, (_, place, snippets) => replace(place, -1, snippets)],
+  [
+    /^join /,
+    (_, place, snippets, advice) =>
+      replace(place, 1, snippets, { before: 1, count: Number(/these (\d+)/.exec(advice)?.[1] ?? 1) }),
+  ],
+  [
+    /^move it (to the top level|into the top-level)/,
+    (file, place, snippets) => {
+      const parent = place.findLast(node => isMap(node));
+      replace(place, parent?.items.length === 1 ? -2 : -1, []);
+      file.add(childrenOf(snippets.at(-1) ?? '')[0]);
+    },
+  ],
   [/^remove it(, because|$)/, (_, place) => replace(place, -1, [])],
   [
     /^remove it, and add under `prerequisites:`/,
     (file, place, [, ...snippets]) => {
       replace(place, 0, []);
-      addPrerequisites(file, place, snippets);
+      addPrerequisites(file, snippets);
     },
   ],
   [
@@ -63,7 +81,10 @@ function followInLines(text: string, { line }: Diagnostic, advice: string, snipp
   const [, indent = '', content = ''] = /^( *)(.*)/.exec(lines[line - 1] ?? '') ?? [];
   const withLine = (changed: string) => lines.with(line - 1, indent + changed).join('\n');
   if (advice === 'put `- ` before it') return withLine(`- ${content}`);
-  if (advice === 'indent it by two more spaces') return withLine(`  ${content}`);
+  const field = snippets.at(-1) ?? '';
+  if (advice.startsWith('put a `:` and a space')) return text.replace(new RegExp(field.replace(': ', '[:= ]')), field);
+  const [from, to] = /^write lines (\d+) to (\d+)/.exec(advice)?.slice(1).map(Number) ?? [];
+  if (from && to) return lines.toSpliced(from - 1, to - from + 1, lines[from - 1]!.replace(/\S.*/, field)).join('\n');
   if (advice.startsWith('write this line as')) return withLine(snippets.join(''));
   if (advice.startsWith('remove the brackets')) return withLine(snippets.join('\n  '));
   if (advice.startsWith("in place of systemd's lines")) return snippets.join('\n');
@@ -80,7 +101,7 @@ export function followHints(text: string, problems: readonly Diagnostic[]): stri
     const advice = /^(?:`[^`]*`|[^;])*/.exec(problem.hint ?? problem.message)?.[0] ?? '';
     const snippets = Array.from(advice.matchAll(/`([^`]*)`/g), ([, snippet = '']) => snippet);
     const step = steps.find(([pattern]) => pattern.test(advice))?.[1];
-    if (step && problem.code !== 'yaml-syntax') step(file, places[index] ?? [], snippets);
+    if (step && problem.code !== 'yaml-syntax') step(file, places[index] ?? [], snippets, advice);
     else edited = followInLines(edited, problem, advice, snippets);
   }
   return edited === text ? String(file) : edited;

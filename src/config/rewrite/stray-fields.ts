@@ -1,0 +1,47 @@
+/** Finds fields that stand beside their entry and not in it, such as the list item `- timeout: 5min`. */
+import type { Fields } from '../plain.ts';
+import type { Source } from '../source-text.ts';
+import type { Node } from '../yaml.ts';
+import { adviceFrom, mayBeSecret, type Surrounding } from './hint.ts';
+
+/** One entry or item of `prerequisites` or `services`. */
+export interface Row {
+  readonly at: Node;
+  readonly name?: string | undefined;
+  readonly fields: Fields | undefined;
+  /** True if it has a kind or a unit, so that it can stand alone. */
+  readonly isComplete: boolean;
+}
+
+/** Reports each entry that its next rows would complete. Returns the indexes of the rows that need no other message. */
+export function reportStrayFields(rows: readonly Row[], source: Source, where: Surrounding): Set<number> {
+  const reported = new Set<number>();
+  for (const [index, { name, fields: own, isComplete }] of rows.entries()) {
+    const stray = rows[index + 1];
+    if (!own || !stray || reported.has(index)) continue;
+
+    let fields = own;
+    let count = 0;
+    while (fitsInto(fields, rows[index + count + 1], where)) {
+      count += 1;
+      fields = { ...fields, ...rows[index + count]?.fields };
+      reported.add(index + count);
+    }
+    if (count === 0) continue;
+
+    if (!isComplete) reported.add(index);
+    const lead =
+      count === 1 ? 'join it with the entry before it:' : `join these ${count} fields with the entry before them:`;
+    source.report(stray.at, 'no-kind', 'this field stands outside of its entry', () =>
+      adviceFrom(lead, { meant: [{ name, fields }], remarks: new Set() }, where),
+    );
+  }
+  return reported;
+}
+
+function fitsInto(entry: Fields, row: Row | undefined, { isValid }: Surrounding): boolean {
+  const keys = row?.isComplete === false ? Object.keys(row.fields ?? {}) : [];
+  if (keys.length === 0 || keys.some(key => key in entry)) return false;
+  const joined = { ...entry, ...row?.fields };
+  return !mayBeSecret(joined) && isValid(joined);
+}
