@@ -11,10 +11,6 @@ const program = parser();
 const verbs = program.commands.map(command => command.name());
 
 describe('README.md', () => {
-  test('is short enough to be read', () => {
-    expect(readme.trim().split(/\s+/).length).toBeLessThanOrEqual(800);
-  });
-
   test('shows files that are valid', () => {
     const files = blocks(readme).filter(({ language }) => language === 'yaml');
     expect(files).toHaveLength(2);

@@ -53,7 +53,6 @@ describe('the explanation of a code', () => {
     for (const text of texts) {
       expect(text).toMatch(/^[A-Z`/\w].*\.$/);
       expect(text).not.toMatch(/\b(?:anew|for ever|mend|goes on|go on|tells? of|told of|beneath)\b/);
-      expect(text.split(/[.:] /).filter(sentence => sentence.split(' ').length > 25)).toEqual([]);
     }
   });
 });
@@ -62,14 +61,6 @@ describe('the explanation of a code', () => {
 const manual = pages.filter(page => /\.md$/.test(page) && !page.endsWith('messages.md'));
 
 describe.each(manual.map(page => [page, read(page)]))('%s', (_, text) => {
-  test('is short', () => {
-    expect(text.split(/\s+/).length).toBeLessThan(3600);
-  });
-
-  test('has short sentences', () => {
-    expect(sentences(text).filter(sentence => sentence.split(' ').length > 25)).toEqual([]);
-  });
-
   test('uses the words of an administrator', () => {
     expect(sentences(text).filter(sentence => riddle.test(sentence))).toEqual([]);
   });

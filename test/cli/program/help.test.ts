@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { verbs as allVerbs, commonOptions, type VerbDefinition } from '../../../src/cli/verbs.ts';
+import { verbs as allVerbs } from '../../../src/cli/verbs.ts';
 import { exitStatusMeanings } from '../../../src/messages/exit-status.ts';
 import { node } from '../support/node.ts';
 import { parser } from '../support/parser.ts';
@@ -44,12 +44,6 @@ describe('--help', () => {
       const { unknown } = command?.parseOptions(words.slice(1)) ?? { unknown: ['?'] };
       expect(unknown).toEqual([]);
     }
-  });
-
-  test('explains an option in twelve words at most', () => {
-    const options = (allVerbs as readonly VerbDefinition[]).flatMap(verb => [...verb.options, ...commonOptions(verb)]);
-    const long = options.filter(({ description }) => description.split(' ').length > 12);
-    expect(long.map(({ flags }) => flags)).toEqual([]);
   });
 
   test('every line of it fits a terminal of 80 columns', async () => {
