@@ -22,7 +22,7 @@ import { scenarioFields } from '../src/rehearsal/scenario-fields.ts';
 import { unitTypes } from '../src/systemd/unit-name.ts';
 
 /** What the schema says of a kind. */
-export type SchemaKind = Pick<Kind<unknown>, 'key' | 'metWhen' | 'polled' | 'schema' | 'parts' | 'onlyReady'>;
+export type SchemaKind = Pick<Kind<unknown>, 'key' | 'metWhen' | 'polled' | 'schema' | 'parts'>;
 
 export type JsonSchema = { [keyword: string]: unknown };
 type Properties = Record<string, JsonSchema>;
@@ -68,7 +68,6 @@ function listItem(all: readonly SchemaKind[]): JsonSchema {
 
 export function fileSchema(kinds: Readonly<Record<string, SchemaKind>> = allKinds): JsonSchema {
   const all = Object.values(kinds);
-  const prerequisiteKinds = all.filter(({ onlyReady = false }) => !onlyReady);
   const top = objectSchema(topFields);
   const service = objectSchema(serviceFields);
   const { prerequisites, services } = top.properties;
@@ -83,7 +82,7 @@ export function fileSchema(kinds: Readonly<Record<string, SchemaKind>> = allKind
         ...prerequisites,
         type: ['object', 'array', 'string', 'null'],
         pattern: unitWithSuffix.pattern,
-        items: listItem(prerequisiteKinds),
+        items: listItem(all),
         propertyNames: { pattern: prerequisiteName.source },
         maxProperties: mostPrerequisites,
         additionalProperties: namedValue,
@@ -100,7 +99,7 @@ export function fileSchema(kinds: Readonly<Record<string, SchemaKind>> = allKind
     definitions: {
       prerequisite: {
         description: 'one kind, and the fields that every kind has',
-        ...oneKind(prerequisiteKinds, 'prerequisites', Object.keys(commonFields._zod.def.shape)),
+        ...oneKind(all, 'prerequisites', Object.keys(commonFields._zod.def.shape)),
       },
       part: { description: 'one kind with its own fields', ...oneKind(all, 'kinds', []) },
       service: {
@@ -110,7 +109,7 @@ export function fileSchema(kinds: Readonly<Record<string, SchemaKind>> = allKind
       ...objectSchema(commonFields).properties,
       ...objectSchema(pollingFields).properties,
       kinds: Object.fromEntries(all.map(kind => [kind.key, kindSchema(kind)])),
-      prerequisites: Object.fromEntries(prerequisiteKinds.map(kind => [kind.key, prerequisiteSchema(kind)])),
+      prerequisites: Object.fromEntries(all.map(kind => [kind.key, prerequisiteSchema(kind)])),
     },
   };
 }

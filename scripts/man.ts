@@ -155,12 +155,7 @@ export function filePage(version: string, date: string): string {
       prose('If muster has to poll, because there is no event to wait for, it may have:'),
       ...named('every', 'backoff'),
     ),
-    ...section(
-      'KINDS',
-      ...Object.values(kinds).flatMap(({ key, polled, onlyReady }) =>
-        kindLines(key, byKey[key] ?? {}, { polled, onlyReady }),
-      ),
-    ),
+    ...section('KINDS', ...Object.values(kinds).flatMap(({ key, polled }) => kindLines(key, byKey[key] ?? {}, polled))),
     ...section(
       'SERVICES',
       prose(
@@ -178,18 +173,12 @@ export function filePage(version: string, date: string): string {
   );
 }
 
-interface Watched {
-  readonly polled: boolean | 'as-parts';
-  readonly onlyReady?: boolean | undefined;
-}
-
-function kindLines(key: string, schema: JsonSchema, { polled, onlyReady }: Watched): string[] {
+function kindLines(key: string, schema: JsonSchema, polled: boolean | 'as-parts'): string[] {
   const { [key]: main = {}, ...own } = propertiesOf(schema);
   const how = polled === 'as-parts' ? 'watched like its parts' : polled ? 'polled' : 'watched by events';
-  const where = onlyReady === true ? '; only as `ready:` of a service' : '';
   return subsection(
     `${key}: ${wordsOf(main)}`.trimEnd(),
-    prose(`${sentence(main['description'])} (${how}${where}).`),
+    prose(`${sentence(main['description'])} (${how}).`),
     ...Object.entries({ ...own, ...propertiesOf(main) }).flatMap(fieldLines),
   );
 }

@@ -10,7 +10,7 @@ import type { Config, Service } from './config.ts';
  * Returns the services that are listed after pacemaker, such as pcsd. Only these can wait for prerequisites of their
  * own without delaying corosync.
  */
-export function servicesBehindTheCluster({ services }: Config): readonly Service[] {
+export function servicesBehindTheCluster({ services }: Pick<Config, 'services'>): readonly Service[] {
   return behindTheCluster(services);
 }
 
@@ -18,7 +18,9 @@ export function servicesBehindTheCluster({ services }: Config): readonly Service
  * Returns the prerequisites that need not delay corosync, each with the services after pacemaker that require it. A
  * prerequisite does delay corosync if another one that does names it in `after`.
  */
-export function behindTheGate(config: Config): ReadonlyMap<string, readonly string[]> {
+export function behindTheGate(
+  config: Pick<Config, 'services' | 'prerequisites'>,
+): ReadonlyMap<string, readonly string[]> {
   const behind = servicesBehindTheCluster(config);
   if (behind.every(({ requires }) => requires.length === 0)) return new Map();
 

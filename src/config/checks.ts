@@ -3,10 +3,11 @@
  * have been merged in.
  */
 import { behindTheCluster, corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
-import { leavesOf } from '../kinds/spec.ts';
+import { needsCluster } from '../kinds/spec.ts';
 import { writeDuration } from '../lib/duration.ts';
 import { findCycles } from '../lib/graph.ts';
 import { printable, quote } from '../lib/terminal-text.ts';
+import { behindTheGate } from './behind-the-gate.ts';
 import type { Service } from './config.ts';
 import type { DiagnosticCode } from './diagnostic.ts';
 import { defaults, type TopFields } from './fields.ts';
@@ -36,7 +37,8 @@ const membersOnly = [corosync, qdevice, pacemaker];
 const clusterUnits = [...membersOnly, pacemakerRemote, 'corosync-notifyd.service', 'dlm.service', 'sbd.service'];
 
 export function checkAll(merged: Merged): void {
-  for (const check of [checkCycles, checkOrder, checkRole, checkNeeded, checkStable, checkStarts]) check(merged);
+  for (const check of [checkCycles, checkOrder, checkResources, checkRole, checkNeeded, checkStable, checkStarts])
+    check(merged);
 }
 
 /**
@@ -82,9 +84,26 @@ function checkOrder({ services, units }: Merged): void {
   for (const unit of units) {
     if (!unit.service || !early.has(unit.name)) continue;
     const { ready } = unit.service;
-    if (!ready || !leavesOf(ready).some(({ kind }) => kind === 'resource')) continue;
+    if (!ready || !needsCluster(ready)) continue;
     const hint = '`ready: { resource: … }` is for services after pacemaker';
     refuse(unit, 'service-order', `${quote(unit.name)} waits for a cluster resource, and ${reason}`, hint);
+  }
+}
+
+/** Refuses a `resource` that corosync would wait for, because the cluster would wait for itself. */
+function checkResources({ prerequisites, services, units }: Merged): void {
+  // A service with a mistake of its own may be the one that requires the resource.
+  if (units.some(({ service }) => !service)) return;
+  const valid = prerequisites.flatMap(({ prerequisite }) => prerequisite ?? []);
+  const awaitedLater = behindTheGate({ prerequisites: valid, services });
+  const hasPacemaker = services.some(({ unit }) => unit === pacemaker);
+
+  for (const entry of prerequisites) {
+    if (!entry.prerequisite || !needsCluster(entry.prerequisite.spec)) continue;
+    if (hasPacemaker && awaitedLater.has(entry.name)) continue;
+    const hint =
+      'name the entry only in `requires` of a service after pacemaker: `services: [corosync, pacemaker, pcsd, { unit: my-app, requires: [NAME] }]`';
+    refuse(entry, 'only-ready', '`resource` cannot be met before the cluster has started', hint);
   }
 }
 

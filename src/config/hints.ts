@@ -42,7 +42,7 @@ export function adviceForPrerequisite(entry: Entry): Advice {
 
   // YAML joins `- a.service` and a `start:true` below it into one text.
   const known = adviceForOtherKey(entry) ?? adviceForColon(text) ?? adviceForColon(wordsIn(text)[1] ?? '');
-  const allowed = Object.values(kinds).flatMap(kind => (kind.onlyReady === true ? [] : kind.key));
+  const allowed = Object.keys(kinds);
   return (
     known ?? { allowed, ...general('say what to wait for with a kind, as in `{ unit: NAME }` or `{ mount: PATH }`') }
   );

@@ -5,4 +5,4 @@ import type { Kind } from '../kinds/condition.ts';
  * parsing needs.
  */
 export type KindTable = Readonly<Record<string, TableKind>>;
-export type TableKind = Pick<Kind<unknown>, 'key' | 'polled' | 'schema' | 'parts' | 'onlyReady' | 'conceal'>;
+export type TableKind = Pick<Kind<unknown>, 'key' | 'polled' | 'schema' | 'parts' | 'conceal'>;

@@ -134,7 +134,7 @@ function readPrerequisite({ entry, item }: Listed, source: Source, kinds: KindTa
     return { name, source, at, kind: undefined, after: [], starts: [], prerequisite: null };
   }
 
-  const scope = { source, kinds, common: sharedKeys, depth: 0, isReady: false };
+  const scope = { source, kinds, common: sharedKeys, depth: 0 };
   const kind = chooseKind(map, at, scope);
   const spec = kind && readOutermost(kind, map, scope);
   const common = validate(fields.commonFields, map, source, { only: key => commonKeys.includes(key) });
@@ -302,7 +302,7 @@ function readUnit(at: Node, source: Source): Mention | null {
 
 function readReady(entry: Entry, source: Source, kinds: KindTable): ConditionSpec | null {
   if (!isMap(entry.value)) return reportNoMap(entry, source, general('such as `ready: { tcp: "127.0.0.1:2224" }`'));
-  const scope = { source, kinds, common: [], depth: 0, isReady: true };
+  const scope = { source, kinds, common: [], depth: 0 };
   const kind = chooseKind(entry.value, entry.key, scope);
   const spec = kind && readSpec(kind, entry.value, scope);
 
@@ -326,7 +326,6 @@ interface Scope {
   readonly common: readonly string[];
   /** How many levels of `all`, `any`, `atLeast` or `not` enclose the condition. */
   readonly depth: number;
-  readonly isReady: boolean;
 }
 
 /**
@@ -352,19 +351,15 @@ function chooseKind(map: MapNode, owner: SourceSpan, scope: Scope): TableKind | 
         : 'write two prerequisites, each with one kind: all of them have to be met';
     return source.report(second, 'two-kinds', `a second kind beside ${quote(kind.key)}`, general(hint));
   }
-
-  if (kind.onlyReady !== true || scope.isReady) return kind;
-  return source.report(first, 'only-ready', `${quote(kind.key)} cannot be met before the cluster has started`, {
-    hint: 'use it in `ready` of a service after pacemaker, such as `{ unit: my-app, ready: { resource: vip } }`',
-  });
+  return kind;
 }
 
 /**
  * Reports a prerequisite that has no key for a known kind, such as `tcp` or `mount`. A key such as `timout` is reported
  * as a misspelled option, and the first other unknown key as an unknown kind.
  */
-function reportNoKind(map: MapNode, owner: SourceSpan, { source, kinds, common, isReady }: Scope): null {
-  const allowed = Object.keys(kinds).filter(key => isReady || kinds[key]?.onlyReady !== true);
+function reportNoKind(map: MapNode, owner: SourceSpan, { source, kinds, common }: Scope): null {
+  const allowed = Object.keys(kinds);
   const advise = (word: string) => didYouMean(meantBy(word, allowed)) ?? adviceForKind(word);
 
   let meant: Entry | undefined;

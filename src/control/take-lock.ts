@@ -7,7 +7,7 @@ import { leaveQueue } from '../gate/parking.ts';
 import { giveSignsOfLife } from '../gate/signs-of-life.ts';
 import { bootUnit, gateUnit } from '../gate/units.ts';
 import { clusterDaemons } from '../cluster/units.ts';
-import { isInactive } from '../engine/context.ts';
+import { isInactive } from '../systemd/systemd.ts';
 import { isDown } from '../engine/stop-in-order.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';

@@ -11,6 +11,7 @@ import {
   type QueuedUnit,
 } from '../gate/behind-the-gate.ts';
 import { spareFinishedOneshots } from '../gate/finished-oneshots.ts';
+import { findNeededUnits, keepNeeded, releaseNeeded } from '../gate/needed-units.ts';
 import { openGate, park, passGate } from '../gate/parking.ts';
 import { gateUnit, requestedTarget, waitingTarget } from '../gate/units.ts';
 import { WaitingUnits } from '../gate/waiting-units.ts';
@@ -67,7 +68,7 @@ export class BootQueue {
   #passing: string | undefined;
   #parkedAt: Milliseconds | undefined;
   #isStarting = false;
-  #hasSparedOneshots = false;
+  #isLateStartPrepared = false;
   #hasStoppedStack = false;
   /** The time at which muster has to check again whether parked units should start without the cluster. */
   #reviewAt: Milliseconds = 0;
@@ -137,7 +138,7 @@ export class BootQueue {
     this.#isStarting = true;
     this.#jobs.clear();
     this.#changes.poke();
-    await this.#inTurn(() => this.#spareOneshots());
+    await this.#inTurn(() => this.#prepareLateStart());
   }
 
   /**
@@ -146,7 +147,7 @@ export class BootQueue {
    */
   noteStoppedStack(): void {
     this.#hasStoppedStack = true;
-    this.#hasSparedOneshots = false;
+    this.#isLateStartPrepared = false;
   }
 
   /** Set this while corosync would fail even without muster. */
@@ -204,7 +205,8 @@ export class BootQueue {
     await this.#inTurn(async () => {
       const stack = stackOf(this.#context);
       const graph = stack === 'down' ? await this.#look() : new Map();
-      if (graph.size > 0 && willRestart && (await this.bootWait.outlastsAttempt(graph))) return this.#spareOneshots();
+      if (graph.size > 0 && willRestart && (await this.bootWait.outlastsAttempt(graph)))
+        return this.#prepareLateStart();
 
       if (graph.size > 0) await this.#endBoot(graph);
       if (stack !== 'running') await this.#waiting.leaveToNextStart();
@@ -214,16 +216,17 @@ export class BootQueue {
 
   /** Starts all units that still wait for the cluster. Call this after the last service of muster.yaml has started. */
   async finish(): Promise<void> {
-    const { unitStates } = this.#context;
+    const { unitStates, ports, stop } = this.#context;
     // A file of `--config` may lack corosync and pacemaker. The parked units must then continue to wait for the cluster.
     const hasCluster =
       isBoot(this.#context) ||
       leavesDaemonsOut(this.#context) ||
       clusterDaemons.some(unit => isUp(unitStates.get(unit)));
-    if (this.#isInUse && hasCluster)
-      await this.#inTurn(() =>
-        this.#waiting.start({ hasStoppedStack: this.#hasStoppedStack }, this.#context.stop.signal),
-      );
+    if (!this.#isInUse || !hasCluster) return;
+    await this.#inTurn(async () => {
+      await this.#waiting.start({ hasStoppedStack: this.#hasStoppedStack }, stop.signal);
+      await releaseNeeded(ports);
+    });
   }
 
   get #isInUse(): boolean {
@@ -296,7 +299,7 @@ export class BootQueue {
     if (this.bootWait.isRequested) wakeup.poke();
     else if (isOver) await this.#endBoot(graph);
     // A reload would let the jobs run that wait for the passing service.
-    else if (this.bootWait.isListening && this.#passing === undefined) await this.#spareOneshots();
+    else if (this.bootWait.isListening && this.#passing === undefined) await this.#prepareLateStart();
   }
 
   /** Reads the jobs behind the gate, and brings the list of waiting units up to date if they have changed. */
@@ -327,7 +330,7 @@ export class BootQueue {
 
     const daemons = states.filter(({ name }) => clusterDaemons.includes(name));
     const areQueued = daemons.every(state => state.job?.type === 'start' || isUp(state));
-    if (!areQueued) await this.#spareOneshots();
+    if (!areQueued) await this.#prepareLateStart();
     stop.signal.throwIfAborted();
     const gate = unitStates.get(gateUnit);
     if (gate?.job && gate.activeState !== 'deactivating') {
@@ -370,7 +373,7 @@ export class BootQueue {
   /** Parks all jobs and opens the gate. A request for the cluster that comes meanwhile is not lost. */
   async #endBoot(graph: JobGraph): Promise<void> {
     const { config, ports } = this.#context;
-    await this.#spareOneshots();
+    await this.#prepareLateStart();
     const queued = (await this.#readQueued(graph)).filter(({ unit }) => unit !== this.#passing);
     const [requested, waiting] = await ports.systemd.list([requestedTarget, waitingTarget]);
     if (isUp(requested) && (this.bootWait.isListening || !isUp(waiting))) {
@@ -397,15 +400,18 @@ export class BootQueue {
     this.#reviewAt = this.#ended.changesAt;
     if (this.#isStarting || this.#waiting.all.length === 0 || stackOf(this.#context) !== 'down') return;
     await this.#waiting.load();
-    await this.#spareOneshots();
+    await this.#prepareLateStart();
     await this.#ended.carryOn();
   }
 
-  async #spareOneshots(): Promise<void> {
-    if (this.#hasSparedOneshots) return;
+  /** Keeps the dependencies of the waiting units as the boot has left them: finished, or running. */
+  async #prepareLateStart(): Promise<void> {
+    if (this.#isLateStartPrepared) return;
     const units = this.#waiting.all.filter(({ role }) => role !== 'beyond').map(({ unit }) => unit);
-    await spareFinishedOneshots(units, this.#context.ports);
-    this.#hasSparedOneshots = units.length > 0;
+    const { ports } = this.#context;
+    await spareFinishedOneshots(units, ports);
+    if (!this.#isStarting) await keepNeeded(await findNeededUnits(units, ports), ports);
+    this.#isLateStartPrepared = units.length > 0;
   }
 
   async #readQueued(graph: JobGraph, services = this.#context.config.services): Promise<QueuedUnit[]> {

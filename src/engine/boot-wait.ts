@@ -3,6 +3,7 @@
  * Whatever else happens ends it, because a node with parked jobs blocks nobody.
  */
 import { waitsOutside, type JobGraph } from '../gate/behind-the-gate.ts';
+import { isRequestOfPrerequisite } from '../gate/requesters.ts';
 import { bootTarget, gateUnit, requestedTarget, unparkUnit, waitingTarget } from '../gate/units.ts';
 import { readWaitRecord, writeWaitRecord } from '../gate/wait-record.ts';
 import { clusterDaemons } from '../cluster/units.ts';
@@ -64,7 +65,7 @@ export class BootWait {
       if (!isLate && (await this.#hasJobsAhead(graph))) this.#since = ports.clock.now();
       if (ports.clock.now() < this.#since + Math.min(quietTime, config.bootWait)) return false;
     }
-    if (this.#isStopBeingJudged()) return false;
+    if (this.#isStopBeingJudged() || (await this.#heedRequestOfPrerequisite())) return false;
     return isLate || !(await this.#mayGoOn(graph)) || !(await this.#listen());
   }
 
@@ -72,6 +73,7 @@ export class BootWait {
   async outlastsAttempt(graph: JobGraph): Promise<boolean> {
     const { config, ports } = this.#context;
     await this.#recall();
+    if (await this.#heedRequestOfPrerequisite()) return true;
     // This attempt still has to start pcsd.
     const holdsPcsdBack = config.services.some(({ unit, evenIfHeld }) => evenIfHeld && graph.has(unit));
     if (holdsPcsdBack || ports.clock.now() >= this.#deadlineAt || !(await this.#mayGoOn(graph))) return false;
@@ -88,6 +90,16 @@ export class BootWait {
   /** Records that this boot waits no more, even if the gate shuts again. */
   async end(): Promise<void> {
     await writeWaitRecord({ gateJob: 0, since: this.#since }, this.#context.ports);
+  }
+
+  /** Heeds an early request like a later one if a prerequisite would fail without it. Returns true if it does. */
+  async #heedRequestOfPrerequisite(): Promise<boolean> {
+    const { config, ports } = this.#context;
+    if (this.isListening || !(await ports.systemd.list([requestedTarget])).some(isUp)) return false;
+    if (!(await isRequestOfPrerequisite(awaitedUnits(config), ports))) return false;
+    // muster opens the gate even if it cannot tell the fallback.
+    if (!(await this.#listen())) await this.heedRequest();
+    return true;
   }
 
   #isStopBeingJudged(): boolean {

@@ -343,11 +343,6 @@ export function createUnitStates(
   };
 }
 
-/** True if the unit is inactive or failed. It may still have a job. */
-export function isInactive(state: UnitState | undefined): boolean {
-  return state?.activeState === 'inactive' || state?.activeState === 'failed';
-}
-
 /**
  * The state of the cluster's units. `down`: muster starts them. `starting`: pacemaker has a start job, which also
  * starts corosync. `corosync-alone`: corosync votes without pacemaker, and its peers may fence the node, so the run

@@ -6,9 +6,17 @@ import { scope, timedOut, untilAborted, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { ReasonCode } from '../lib/reason-code.ts';
 import { listing } from '../lib/text.ts';
-import { isUp, type Job, type JobEnd, type JobRequest, type Refusal, type UnitState } from '../systemd/systemd.ts';
+import {
+  isInactive,
+  isUp,
+  type Job,
+  type JobEnd,
+  type JobRequest,
+  type Refusal,
+  type UnitState,
+} from '../systemd/systemd.ts';
 import { jobInTheWay, whyNotStarted, whyRefused, type DownCode } from '../systemd/failures.ts';
-import { isInactive, Wakeup, type RunContext } from './context.ts';
+import { Wakeup, type RunContext } from './context.ts';
 
 /**
  * Asks systemd to start a unit, unless muster was told to stop. In that case it throws `Stopped` synchronously. Await

@@ -4,7 +4,7 @@
  */
 import { askCrmMon, askNodeName } from '../cluster/crm-mon.ts';
 import type { Config, Prerequisite, Service } from '../config/config.ts';
-import type { Condition, Polling } from '../kinds/condition.ts';
+import type { CheckOptions, Condition } from '../kinds/condition.ts';
 import { conditionOf, type ConditionSpec } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
@@ -14,7 +14,7 @@ import type { Readiness, ReadinessOptions } from '../services/readiness.ts';
 import { lookAtResources, objectionsToStop } from '../services/stop-objections.ts';
 
 export interface Probes {
-  condition(spec: ConditionSpec, polling: Polling): Condition;
+  condition(spec: ConditionSpec, options: CheckOptions): Condition;
   /** Returns the check of a unit's readiness, or undefined if it is enough that the unit is active. */
   readiness(unit: string, options: ReadinessOptions): Readiness | undefined;
   /** True if corosync has no quorum, and gets none until it has seen all nodes. */
@@ -31,7 +31,7 @@ export interface Probes {
 
 export function probesOf(ports: Ports): Probes {
   return {
-    condition: (spec, polling) => conditionOf(spec, polling, ports),
+    condition: (spec, options) => conditionOf(spec, options, ports),
     readiness: (unit, options) => readinessOf(unit, ports, options),
     async waitsForAll(signal) {
       const quorum = await quorumLook(ports, signal);

@@ -2,12 +2,21 @@
  * Helps a prerequisite to become met while muster waits. It starts units that have `start: true`, and repeats actions
  * such as an iSCSI login.
  */
+import { keepNeeded } from '../gate/needed-units.ts';
 import type { Action, UnitToStart } from '../kinds/condition.ts';
 import { ignoreAbort, scope, untilAborted, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { restartIsDue, SystemdError, type Job, type JobEnd, type UnitState } from '../systemd/systemd.ts';
-import { isBoot, isRestarted, Stopped, unitsOf, type RunContext } from './context.ts';
-import { hasStopped, judgeJobEnd, judgeRefusal, requestStart, stopInTheWay } from './job.ts';
+import {
+  restartIsDue,
+  SystemdError,
+  type Job,
+  type JobEnd,
+  type UnitFacts,
+  type UnitState,
+} from '../systemd/systemd.ts';
+import { isBoot, isRestarted, Stopped, type RunContext } from './context.ts';
+import { hasStopped, judgeJobEnd, judgeRefusal, stopInTheWay } from './job.ts';
+import { clusterServiceNeededBy, requestWithoutCluster } from './start-without-cluster.ts';
 
 /** The prerequisite for which muster starts a unit or repeats an action. */
 export interface Prompted {
@@ -48,7 +57,7 @@ export async function repeatAction(
 }
 
 /**
- * Starts the unit of a prerequisite with `start: true`, unless the prerequisite is met or the unit would pull in the
+ * Starts the unit of a prerequisite with `start: true`, unless the prerequisite is met or the unit needs the
  * cluster. Resolves once muster has requested the start or decided against it. At boot, muster starts the unit again
  * after each failure.
  */
@@ -112,10 +121,10 @@ async function untilStartIsDue(
  * Asks systemd once to start a prerequisite's unit, and returns undefined if no job was created. Waits while D-Bus is
  * down.
  */
-async function startOnce(
+export async function startOnce(
   context: RunContext,
   { unit, look }: UnitToStart,
-  prompted: Prompted,
+  prompted: Omit<Prompted, 'isAwaited'>,
 ): Promise<Job | 'would-start' | undefined> {
   const { note, signal } = prompted;
   for (;;) {
@@ -126,12 +135,14 @@ async function startOnce(
       // a masked unit.
       if (status === 'met' || (context.dryRun && status === 'broken')) return undefined;
 
-      const cluster = await clusterServiceIn(context, unit);
+      const facts = await context.ports.systemd.unit(unit);
+      const cluster = await clusterServiceNeededBy(context, facts);
       if (cluster !== undefined) note(`muster does not start ${unit}: it would bring up ${cluster} with it`);
       else if (context.dryRun) return 'would-start';
       else {
+        if (facts.stopWhenUnneeded) await keepNeeded([facts.id], context.ports);
         isSent = true;
-        return await startUnit(context, unit, prompted);
+        return await startUnit(context, facts, prompted);
       }
     } catch (error) {
       if (signal.aborted || error instanceof Stopped) return undefined;
@@ -145,8 +156,13 @@ async function startOnce(
   }
 }
 
-async function startUnit(context: RunContext, unit: string, { note, signal }: Prompted): Promise<Job | undefined> {
-  let request = await requestStart(context, unit);
+async function startUnit(
+  context: RunContext,
+  facts: UnitFacts,
+  { note, signal }: Omit<Prompted, 'isAwaited'>,
+): Promise<Job | undefined> {
+  const { name: unit } = facts;
+  let request = await requestWithoutCluster(context, facts);
   while ('refused' in request) {
     const other = await stopInTheWay(context, request.refused);
     if (other === undefined) {
@@ -155,7 +171,7 @@ async function startUnit(context: RunContext, unit: string, { note, signal }: Pr
     }
     note(`muster starts ${unit} as soon as ${other} has stopped`);
     await hasStopped(context, other, Infinity, signal);
-    request = await requestStart(context, unit);
+    request = await requestWithoutCluster(context, facts);
   }
 
   const noteEnd = (end: JobEnd) => {
@@ -167,21 +183,4 @@ async function startUnit(context: RunContext, unit: string, { note, signal }: Pr
   };
   request.job.ended.then(noteEnd, () => undefined);
   return request.job;
-}
-
-/** muster follows a unit's dependencies through at most this many units. The limit only prevents an endless loop. */
-const mostUnits = 500;
-
-/** Returns the first service of the cluster that a start of `unit` would start too. */
-async function clusterServiceIn({ config, ports }: RunContext, unit: string): Promise<string | undefined> {
-  const seen = new Set([unit]);
-  let next = [unit];
-  while (next.length > 0 && seen.size < mostUnits) {
-    const details = await Promise.all(next.map(name => ports.systemd.unit(name)));
-    const found = details.find(({ id }) => unitsOf(config).includes(id));
-    if (found) return found.id;
-    const pulledIn = details.flatMap(one => [...one.requires, ...one.requisite, ...one.bindsTo, ...one.wants]);
-    next = pulledIn.filter(name => !seen.has(name) && seen.add(name));
-  }
-  return undefined;
 }

@@ -31,7 +31,7 @@ export async function startInOrder(context: RunContext, waits: Waits): Promise<E
   const verification = new Verification(context, verifying.signal);
   const results = new StartResults(context, waits);
   const verifyPrevious = (nextStart?: Promise<unknown>) =>
-    results.unverified.splice(0).forEach(service => verification.begin(service, nextStart));
+    results.unverified.splice(0).forEach(start => verification.begin(start.service, nextStart, start));
   let failure: Ending | undefined;
   try {
     for (const service of joint?.order ?? config.services) {
@@ -40,9 +40,10 @@ export async function startInOrder(context: RunContext, waits: Waits): Promise<E
       failure = notLoaded ? undefined : await waits.beforeStart(service, verification);
       if (failure) break;
 
-      const starting = new Start(context, service, waits, joint).run();
+      const start = new Start(context, service, waits, joint);
+      const starting = start.run();
       verifyPrevious(starting);
-      failure = results.add(service, await starting, notLoaded);
+      failure = results.add(start, await starting, notLoaded);
       if (failure) break;
     }
 
@@ -79,7 +80,7 @@ async function startTheRest(
 /** Collects the results of the starts, and decides which of them end the run. */
 class StartResults {
   /** The active services whose verification has not begun. */
-  readonly unverified: Service[] = [];
+  readonly unverified: Start[] = [];
   readonly #context: RunContext;
   readonly #waits: Waits;
   /** The optional services that did not start. */
@@ -96,11 +97,12 @@ class StartResults {
    * Records how one service's start went. Returns the run's result if no later service may start. `notLoaded` is set if
    * the unit is masked or missing.
    */
-  add(service: Service, result: StartResult, notLoaded: Ending | undefined): Ending | undefined {
+  add(start: Start, result: StartResult, notLoaded: Ending | undefined): Ending | undefined {
+    const { service } = start;
     switch (result.is) {
       case 'active':
         this.#waits.afterStart(service);
-        this.unverified.push(service);
+        this.unverified.push(start);
         return undefined;
       case 'finished':
         this.#waits.afterStart(service);
@@ -161,8 +163,9 @@ export async function startEvenIfHeld(context: RunContext): Promise<void> {
       continue;
     }
 
-    const result = await new Start(context, service).run();
-    if (result.is !== 'failed') verification.begin(service);
+    const start = new Start(context, service);
+    const result = await start.run();
+    if (result.is !== 'failed') verification.begin(service, undefined, start);
   }
   await verification.finish(0);
 }

@@ -22,7 +22,7 @@ import {
 } from './job.ts';
 import type { JointStart } from './joint-start.ts';
 import { whySbdCannotStart } from './sbd-failure.ts';
-import { hasFallen, withOwnWords } from './verify.ts';
+import { hasFallen, withOwnWords } from './service-failure.ts';
 import type { Waits } from './wait.ts';
 
 /**
@@ -60,6 +60,8 @@ export class Start {
   #unmet: Ending | undefined;
   /** The failure of the previous attempt. It becomes the result if muster decides against the retry after the pause. */
   #lastFailure: AttemptFailed | undefined;
+  /** The attempts of this start, without those of earlier attempts of the stack. */
+  #made = 0;
 
   constructor(context: RunContext, service: Service, waits?: Waits, joint?: JointStart) {
     this.service = service;
@@ -76,7 +78,7 @@ export class Start {
    */
   async run(): Promise<StartResult> {
     const { unitStates, emit, stop, progress } = this.#context;
-    const { unit, attempts, backoff, readyTimeout } = this.service;
+    const { unit, readyTimeout } = this.service;
 
     // The service is still up from this run's previous attempt to start the cluster, so it needs no new start.
     if (isUp(unitStates.get(unit)) && progress.started.has(unit)) return { is: 'active' };
@@ -90,12 +92,33 @@ export class Start {
       return { is: 'active' };
     }
 
-    const earlierAttempts = this.attempt;
+    return this.#useAttempts(() => this.#tryOnce(), stop.signal);
+  }
+
+  /** False for a service that was found running. A daemon that dies takes the stack down, which has its own attempts. */
+  get canRetryAfterDeath(): boolean {
+    const { unit, attempts } = this.service;
+    return this.#made > 0 && this.#made < attempts && !clusterDaemons.includes(unit) && !this.#pullsCorosyncUp();
+  }
+
+  /** Counts the last attempt as failed, because the service has died straight after it, and makes the remaining ones. */
+  retryAfterDeath(detail: string, log: readonly string[], signal: AbortSignal): Promise<StartResult> {
+    const { requested, started, ready } = this.#context.progress;
+    for (const units of [requested, started, ready]) units.delete(this.service.unit);
+    return this.#useAttempts(() => this.#fail('done', { is: 'failed', detail }, log), signal);
+  }
+
+  /** `current` gives the result of the attempt that is due or under way. */
+  async #useAttempts(current: () => Promise<Started>, signal: AbortSignal): Promise<StartResult> {
+    const { emit, stop } = this.#context;
+    const { unit, attempts, backoff } = this.service;
+    const earlier = Math.max(0, this.#made - 1);
+    const initial = Math.min(backoff.max, backoff.initial * backoff.factor ** earlier);
     try {
-      return await pRetry(attemptNumber => this.#tryOnce(earlierAttempts + attemptNumber), {
-        retries: attempts - 1,
-        ...backoffOptions(backoff),
-        signal: stop.signal,
+      return await pRetry(number => (number === 1 ? current() : this.#tryOnce()), {
+        retries: attempts - earlier - 1,
+        ...backoffOptions({ ...backoff, initial }),
+        signal,
         shouldRetry: failed => this.#planRetry(failed),
       });
     } catch (error) {
@@ -154,7 +177,7 @@ export class Start {
   }
 
   /** Makes one attempt, and throws if that fails. */
-  async #tryOnce(attempt: number): Promise<Started> {
+  async #tryOnce(): Promise<Started> {
     if (this.#lastFailure) await this.#prepareRetry(this.#lastFailure);
 
     const context = this.#context;
@@ -162,7 +185,8 @@ export class Start {
     const { unit } = this.service;
     const since = ports.clock.wallTime();
     const both = unit === corosync ? this.#joint : undefined;
-    this.attempt = attempt;
+    this.attempt += 1;
+    this.#made += 1;
 
     const job = await this.#request(both);
     const end = await awaitJob(context, this, job);

@@ -10,8 +10,8 @@ import type { Ports } from '../ports.ts';
 import { processesOf } from '../services/pacemaker-remote.ts';
 import { lookAtResources } from '../services/stop-objections.ts';
 import { jobInTheWay } from '../systemd/failures.ts';
-import { isUp, restartIsDue, type JobEnd, type JobRequest, type UnitState } from '../systemd/systemd.ts';
-import { isInactive, unitsOf, type RunContext } from './context.ts';
+import { isInactive, isUp, restartIsDue, type JobEnd, type JobRequest, type UnitState } from '../systemd/systemd.ts';
+import { unitsOf, type RunContext } from './context.ts';
 import { usesGuard } from './guard.ts';
 
 export interface StoppedService {

@@ -7,17 +7,9 @@ import { enabledButUnlisted } from '../gate/enabled.ts';
 import { fallbackUnit, noOrderNote, requestedTarget, waitingTarget } from '../gate/units.ts';
 import { scope, untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { isUp } from '../systemd/systemd.ts';
+import { isInactive, isUp } from '../systemd/systemd.ts';
 import type { BootWait } from './boot-wait.ts';
-import {
-  daemonsOf,
-  isBoot,
-  isGateShut,
-  isInactive,
-  isRestarted,
-  leavesDaemonsOut,
-  type RunContext,
-} from './context.ts';
+import { daemonsOf, isBoot, isGateShut, isRestarted, leavesDaemonsOut, type RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
 import { isDown } from './stop-in-order.ts';
 import { StopSources } from './stop-sources.ts';

@@ -6,8 +6,8 @@
 import { askOnce, reach } from '../gate/behind-the-gate.ts';
 import { clusterDaemons, corosync, pacemaker } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { UnitFacts, UnitState } from '../systemd/systemd.ts';
-import { isGateShut, isInactive, type RunContext } from './context.ts';
+import { isInactive, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
+import { isGateShut, type RunContext } from './context.ts';
 
 /** The jobs of one stop are queued together. muster allows this much time between them, because signals may be late. */
 const together: Milliseconds = 1000;

@@ -6,49 +6,58 @@
  * 1. muster repeats the service's check until its `readyTimeout` has passed, 3 minutes by default. The check of
  *    pacemaker asks crm_mon (src/services/pacemaker.ts). Later services such as pcsd start meanwhile.
  * 2. The service is reported as failed, with the reason from its last check and its log. `attempts` of the service
- *    does not apply, because the start itself has succeeded.
+ *    does not apply, because it still runs. It does apply if a service other than the daemons dies before it is ready.
  * 3. By default the stack has one attempt, and muster leaves corosync and pacemaker running. `stack.attempts` and
  *    `stack.onFailure` change that (bring-up.ts).
  * 4. The run ends with the outcome `failed`, exit status 1 and a diagnosis of the cause (ending.ts).
  * 5. systemd does not restart muster, because muster.service lists status 1 in RestartPreventExitStatus=.
  */
-import { invocationOf, lastLog, ownWords } from '../cluster/logs.ts';
-import { forThisNode } from '../cluster/remedies.ts';
+import { invocationOf, lastLog } from '../cluster/logs.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import { shellQuote } from '../lib/shell.ts';
 import { messageOf } from '../lib/text.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import type { ReadinessLook } from '../services/readiness.ts';
-import { isUp, restartIsDue, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
-import { stateOf, whyServiceDown } from '../systemd/failures.ts';
-import { warn, type RunContext } from './context.ts';
-import { failedBy, type Ending, type FailedService } from './ending.ts';
+import { isUp, type UnitState } from '../systemd/systemd.ts';
+import { stateOf } from '../systemd/failures.ts';
+import type { RunContext } from './context.ts';
+import { failedBy, type FailedService } from './ending.ts';
 import type { ClusterView } from './event.ts';
 import { readinessFor } from './probes.ts';
-
-/** The reason why a service does not work. */
-type Failure = { readonly detail: string } & Pick<Ending, 'reasonCode' | 'hopeless'>;
+import { describeFall, hasFallen, watchForStop, withOwnWords, type Failure } from './service-failure.ts';
+import { leaveStandby } from './standby.ts';
 
 /**
  * The result of a service's readiness check. It is `abandoned` if muster gave up because a service that it needs has
  * failed.
  */
-type CheckResult = { readonly is: 'ready' | 'abandoned' } | { readonly is: 'failed'; readonly failure: FailedService };
+type CheckResult = { readonly is: 'ready' | 'abandoned' } | Failed;
+type Failed = { readonly is: 'failed'; readonly failure: FailedService };
 
 export interface VerificationResult {
   readonly failed: readonly FailedService[];
   readonly obstacles: readonly Obstacle[];
 }
 
+/** The start of a service, with the attempts that it has left. */
+interface Attempts {
+  readonly canRetryAfterDeath: boolean;
+  retryAfterDeath(
+    detail: string,
+    log: readonly string[],
+    signal: AbortSignal,
+  ): Promise<{ readonly is: 'active' | 'finished' } | Failed>;
+}
+
 interface ServiceCheck extends Service {
+  readonly start: Attempts | undefined;
   /**
-   * The time at which the service's `readyTimeout` ends. It is not extended if the service restarts and is checked
-   * again.
+   * The time at which the service's `readyTimeout` ends. It is extended only by the time that muster takes to start the
+   * service again.
    */
-  readonly giveUpAt: Milliseconds;
+  giveUpAt: Milliseconds;
   /** Whether the service has become ready or has failed. It is unset while muster first waits for that. */
   result?: CheckResult;
   /** True if the service went down since it was last ready. */
@@ -67,6 +76,8 @@ const failsTheRun = (check: ServiceCheck): boolean => check.required && check.re
 const electionTime: Milliseconds = 10_000;
 /** After muster has started pacemaker, its first check waits at most this long for the start of the next service. */
 const headStart: Milliseconds = 2000;
+/** muster watches a service for this long after its start, unless it has a built-in check for it. */
+const earlyDeathTime: Milliseconds = 3000;
 const unknown = {
   quorate: undefined,
   waitForAll: undefined,
@@ -94,12 +105,17 @@ export class Verification {
   }
 
   /** Begins to verify a service, which must be active. */
-  begin(service: Service, nextStart?: Promise<unknown>): void {
+  begin(service: Service, nextStart?: Promise<unknown>, start?: Attempts): void {
     let isStarting = nextStart !== undefined;
     void Promise.allSettled([nextStart]).then(() => (isStarting = false));
     const isNextStarting = () => isStarting;
 
-    const check = { ...service, isNextStarting, giveUpAt: this.#context.ports.clock.now() + service.readyTimeout };
+    const check = {
+      ...service,
+      start,
+      isNextStarting,
+      giveUpAt: this.#context.ports.clock.now() + service.readyTimeout,
+    };
     const proof = this.#prove(check);
     // Avoid an unhandled rejection here. `finish` awaits the same promise, and throws its error.
     proof.catch(() => undefined);
@@ -109,7 +125,9 @@ export class Verification {
 
   /** True if a required service does not work, or is down again. */
   async hasFailed(): Promise<boolean> {
-    const falls = await Promise.all(this.#checks.filter(one => one.required).map(one => this.#fallOf(one)));
+    // A service without a result may get another attempt. Its check wakes the run if it fails.
+    const judged = this.#checks.filter(({ required, result }) => required && result !== undefined);
+    const falls = await Promise.all(judged.map(check => this.#fallOf(check)));
     return this.#checks.some(failsTheRun) || falls.some(Boolean);
   }
 
@@ -172,8 +190,10 @@ export class Verification {
     const fell = () => lost.abort(new Error('corosync went down, so pacemaker has no cluster to join'));
 
     try {
-      const failure = await this.#untilReady(check, signal);
-      if (failure) {
+      const failure = await this.#untilWorking(check, signal);
+      if (failure && 'is' in failure) {
+        check.result = failure;
+      } else if (failure) {
         if (unit === corosync && hasFallen(unitStates.get(unit))) fell();
         if (unit === corosync && failure.hopeless) lost.abort(new Error('pacemaker cannot work with this corosync'));
         await this.#fail(check, failure, signal);
@@ -191,6 +211,42 @@ export class Verification {
       check.result = { is: 'abandoned' };
     }
     if (failsTheRun(check)) wakeup.poke();
+  }
+
+  /** Like `#untilReady`, but a service that dies straight after its start gets its remaining attempts. */
+  async #untilWorking(check: ServiceCheck, signal: AbortSignal): Promise<Failure | Failed | undefined> {
+    const { unitStates, ports } = this.#context;
+    const { unit, start } = check;
+    using listening = scope();
+    const wasStopped = watchForStop(unit, this.#context, listening.signal);
+
+    for (;;) {
+      const activeAt = ports.clock.now();
+      const failure = (await this.#untilReady(check, signal)) ?? (await this.#earlyDeath(check, activeAt, signal));
+      if (!failure || failure.hopeless || !hasFallen(unitStates.get(unit))) return failure;
+      if (wasStopped() || !start?.canRetryAfterDeath) return failure;
+
+      const diedAt = ports.clock.now();
+      const log = await this.#readLog(unit, signal);
+      const result = await start.retryAfterDeath(withOwnWords(failure.detail, unit, log), log, signal);
+      if (result.is === 'failed') return result;
+      check.giveUpAt += ports.clock.now() - diedAt;
+    }
+  }
+
+  /** Watches a ready service for its first seconds, because a start of Type=simple succeeds before the program has run. */
+  async #earlyDeath(check: ServiceCheck, activeAt: Milliseconds, signal: AbortSignal): Promise<Failure | undefined> {
+    const { config, probes, progress, unitStates, ports, emit } = this.#context;
+    const { unit } = check;
+    const left = Math.min(activeAt + earlyDeathTime, check.giveUpAt) - ports.clock.now();
+    if (left <= 0 || !progress.started.has(unit) || unitStates.get(unit)?.subState === 'exited') return undefined;
+    // A service with a result is checked again because systemd has restarted it, so its start is long past.
+    if (check.result !== undefined || probes.readiness(unit, config.stack)) return undefined;
+
+    await this.#untilFall(unit, signal, sleeping => ports.clock.sleep(left, sleeping));
+    const fall = await this.#fallOf(check);
+    if (fall) emit({ type: 'service-observed', unit, status: 'unmet', reason: 'it went down' });
+    return fall;
   }
 
   /**
@@ -351,16 +407,20 @@ export class Verification {
     return true;
   }
 
+  async #readLog(unit: string, signal: AbortSignal): Promise<readonly string[]> {
+    const { ports, identity, beganAt } = this.#context;
+    const invocation = invocationOf(await ports.systemd.details(unit), identity.bootId);
+    return lastLog(ports, { ...invocation, since: beganAt }, signal);
+  }
+
   async #fail(
     check: ServiceCheck,
     { detail: plain, reasonCode, hopeless = false }: Failure,
     signal: AbortSignal,
   ): Promise<void> {
-    const { ports, identity, beganAt, emit } = this.#context;
+    const { emit } = this.#context;
     const { unit } = check;
-    const invocation = invocationOf(await ports.systemd.details(unit), identity.bootId);
-    const log = await lastLog(ports, { ...invocation, since: beganAt }, signal);
-
+    const log = await this.#readLog(unit, signal);
     const detail = withOwnWords(plain, unit, log);
     emit({ type: 'service-failed', unit, detail, log });
     const ending = { ...failedBy(unit, `${unit} does not work, because ${detail}`), reasonCode, hopeless };
@@ -377,55 +437,4 @@ function describeTimeout(service: Service, state: UnitState | undefined, last: R
 
 function isNewDc(seen: ReadinessLook['cluster'], known: ClusterView): boolean {
   return seen?.dc !== undefined && seen.dc !== known.dc;
-}
-
-export function withOwnWords(detail: string, unit: string, log: readonly string[]): string {
-  const words = ownWords(unit, log);
-  return words === undefined ? detail : `${detail}: ${words}`;
-}
-
-/**
- * True if the unit is down, and systemd is not about to restart it (Restart=). systemd shows a service as failed for an
- * instant before it restarts it, so ask systemd a second time before you report a fall.
- */
-export function hasFallen(state: UnitState | undefined): boolean {
-  if (state === undefined || restartIsDue(state)) return false;
-  return state.activeState === 'failed' || (state.activeState === 'inactive' && state.job === undefined);
-}
-
-/**
- * Describes why a unit went down. A retry counts as hopeless if pacemaker's exit status forbids a restart, or if
- * somebody else has stopped the unit.
- */
-export function describeFall(unit: UnitDetails): Failure {
-  const { code, fact } = whyServiceDown(unit);
-  const end = code === 'unit-down' ? 'went down without an error' : fact;
-  const lived = unit.activeExitAt - unit.activeEnterAt;
-  const detail = lived > 0 ? `it was up for ${formatDuration(lived)}, then it ${end}` : `it ${end}`;
-  if (code === 'ended-for-good') return { detail, reasonCode: code, hopeless: true };
-  return { detail, hopeless: unit.activeState === 'inactive' && unit.service?.result === 'success' };
-}
-
-/**
- * With `standby: clear`, takes the node out of standby if this run has started pacemaker, and returns true on success.
- * Later services may need resources, which a standby node does not get. A failure gives only a warning, because the
- * node still works.
- */
-async function leaveStandby(context: RunContext, signal: AbortSignal): Promise<boolean> {
-  const { config, ports, probes, emit, progress } = context;
-  if (config.stack.standby === 'keep' || !progress.started.has(pacemaker)) return false;
-
-  const left = await probes.leaveStandby(signal);
-  if (!left) return false;
-  if (left.is === 'failed') {
-    const message = `muster could not take this node out of standby, so it runs no resources: ${left.reason}`;
-    warn(context, 'standby-kept', message, await forThisNode('do it by hand: pcs node unstandby', ports.files));
-    return false;
-  }
-
-  const message = `this node (${left.node}) was in standby, and muster took it out because of standby: ${config.stack.standby} in the prerequisites file`;
-  const toKeep = `to keep a node in standby over a start, write standby: keep, or after the start: pcs node standby ${shellQuote(left.node)}`;
-  const remedy = await forThisNode(`nothing to do; ${toKeep}`, ports.files);
-  emit({ type: 'finding', finding: { code: 'standby-left', severity: 'note', message, remedy } });
-  return true;
 }

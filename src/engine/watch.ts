@@ -1,11 +1,12 @@
 /** Watches one prerequisite, keeps its latest observation for decide-wait.ts, and reports changes as events. */
 import type { Prerequisite } from '../config/config.ts';
-import { withHint, type Condition, type Observation } from '../kinds/condition.ts';
+import { readParked } from '../gate/parked-list.ts';
+import { withHint, type Condition, type Observation, type UnitToStart, type WaitingRun } from '../kinds/condition.ts';
 import { ignoreAbort, untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isBoot, isRestarted, type RunContext } from './context.ts';
 import type { PrerequisiteSnapshot, WaitStatus } from './decide-wait.ts';
-import { repeatAction, startPrerequisite } from './prompting.ts';
+import { repeatAction, startOnce, startPrerequisite } from './prompting.ts';
 
 export const notYet: Observation = { status: 'unknown', reason: 'not checked yet' };
 /**
@@ -13,6 +14,7 @@ export const notYet: Observation = { status: 'unknown', reason: 'not checked yet
  * change at each check for hours.
  */
 const detailsEvery: Milliseconds = 60_000;
+const startedByMuster = 'would be started by muster, so it is not waited for';
 
 /** Records what muster has observed of one prerequisite, and how much of that it has reported. */
 export class Watch {
@@ -63,7 +65,11 @@ export class Watch {
     // An optional prerequisite that combines several checks still becomes `broken`, so that muster stops waiting for
     // it.
     const startsAgain = isBoot(context) && (required || spec.kind === 'unit');
-    this.#condition = context.probes.condition(spec, { ...polling, startsAgain });
+    const run: WaitingRun = {
+      startOnce: unit => void this.#startOnDemand(unit).catch(ignoreAbort(this.#end.signal)),
+      isParked: async id => (await readParked(context.ports)).some(({ unit }) => unit === id),
+    };
+    this.#condition = context.probes.condition(spec, { ...polling, startsAgain, run });
   }
 
   get isLeftOut(): boolean {
@@ -100,11 +106,7 @@ export class Watch {
   }
 
   async #start(unproved: string | undefined, isAwaited: () => boolean, signal: AbortSignal): Promise<void> {
-    const note = (text: string) => {
-      this.#notes.add(text);
-      if (this.observation.status !== 'met' && !signal.aborted) this.#observe(this.#seen.observation, this.#seen.at);
-    };
-    const prompted = { note, isAwaited, signal };
+    const prompted = { note: this.#note, isAwaited, signal };
     const { dryRun } = this.#context;
     const { starts = [], actions = [] } = this.#condition;
 
@@ -116,10 +118,24 @@ export class Watch {
     const started = await Promise.all(starts.map(unit => startPrerequisite(this.#context, unit, prompted)));
     const wouldStart = started.includes('would-start') || (dryRun && actions.length > 0);
     const follows = unproved && `comes after ${unproved}, so it is not waited for either`;
-    const skipReason = wouldStart ? 'would be started by muster, so it is not waited for' : follows;
-    if (skipReason === undefined) return;
+    const skipReason = wouldStart ? startedByMuster : follows;
+    if (skipReason !== undefined) await this.#skipInDryRun(skipReason);
+  }
 
-    // A dry run starts nothing. So it checks once, and skips the prerequisite unless it is met or broken anyway.
+  async #startOnDemand(unit: UnitToStart): Promise<void> {
+    const started = await startOnce(this.#context, unit, { note: this.#note, signal: this.#end.signal });
+    if (started === 'would-start') await this.#skipInDryRun(startedByMuster);
+  }
+
+  readonly #note = (text: string): void => {
+    this.#notes.add(text);
+    if (this.observation.status === 'met' || this.#end.signal.aborted) return;
+    this.#observe(this.#seen.observation, this.#seen.at);
+  };
+
+  /** A dry run starts nothing. So it checks once, and skips the prerequisite unless it is met or broken anyway. */
+  async #skipInDryRun(skipReason: string): Promise<void> {
+    const { signal } = this.#end;
     const { status, reason } = await this.#condition.look(signal);
     if (signal.aborted || status === 'met' || status === 'broken') return;
     this.needsStart = true;

@@ -4,8 +4,9 @@
  */
 import type { Prerequisite } from '../config/config.ts';
 import type { Observation } from '../kinds/condition.ts';
+import { needsCluster } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { RunContext } from './context.ts';
+import { stackOf, type RunContext } from './context.ts';
 import {
   isGivenUp,
   isOpen,
@@ -123,8 +124,11 @@ export class Watchlist {
   /** Begins to check the prerequisites whose `after` entries are all done, and returns them. */
   #beginDue(candidates: readonly Watch[], statuses: WaitStatuses): Watch[] {
     const isPast = (name: string) => isSettled(this.#watches.get(name)?.prerequisite, statuses.get(name));
+    // Before pacemaker runs, asking it for a resource would only cost processes and use up the `timeout`.
+    const canBeChecked = ({ after, spec }: Prerequisite): boolean =>
+      after.every(isPast) && (!needsCluster(spec) || stackOf(this.#context) === 'running');
     const due = candidates.filter(
-      one => one.watchedAt === undefined && !one.isOver && one.prerequisite.after.every(isPast),
+      watch => watch.watchedAt === undefined && !watch.isOver && canBeChecked(watch.prerequisite),
     );
     for (const watch of due) {
       const unproved = watch.prerequisite.after.find(name => this.#watches.get(name)?.needsStart);

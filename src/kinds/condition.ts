@@ -124,11 +124,6 @@ export interface Kind<Settings> {
   /** True if the kind polls, so that `every` and `backoff` have an effect. It is false for event-driven kinds. */
   readonly polled: boolean | 'as-parts';
   /**
-   * True if this kind of check cannot be a prerequisite, because it needs a running pacemaker. It serves only as
-   * `ready:` of a service that starts after pacemaker.
-   */
-  readonly onlyReady?: boolean;
-  /**
    * For `all`, `any`, `atLeast` and `not`: the YAML keys under which the inner checks stand, such as `atLeast.of`. The
    * loader of muster.yaml puts those checks into the settings as `parts`.
    */
@@ -156,7 +151,12 @@ export interface Kind<Settings> {
     node: RunningNode,
     outlookOf: (part: PartSpec) => Promise<Outlook>,
   ): Outlook | Promise<Outlook>;
-  condition(settings: Settings, ports: Ports, polling: Polling, conditionOf: (part: PartSpec) => Condition): Condition;
+  condition(
+    settings: Settings,
+    ports: Ports,
+    options: CheckOptions,
+    conditionOf: (part: PartSpec) => Condition,
+  ): Condition;
 }
 
 /**
@@ -174,11 +174,26 @@ export interface Polling {
   readonly factor: number;
   readonly every: Milliseconds;
   readonly jitter: boolean;
+}
+
+/** Says how a condition is checked, and for whom. */
+export interface CheckOptions extends Polling {
   /**
    * True if muster starts a prerequisite's unit (`start: true`) again after the unit has failed. It does so only at
    * boot.
    */
   readonly startsAgain?: boolean;
+  /** True inside `not:`. */
+  readonly isNegated?: boolean;
+  /** It is unset if muster only looks, as in `muster check`. */
+  readonly run?: WaitingRun;
+}
+
+/** The run that waits for a condition. */
+export interface WaitingRun {
+  startOnce(unit: UnitToStart): void;
+  /** True if the unit starts with the cluster, because muster has parked it. */
+  isParked(unit: string): Promise<boolean>;
 }
 
 // The following code serves prerequisites that have no events. It checks at once, then repeats with growing pauses, and

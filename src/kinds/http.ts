@@ -97,11 +97,7 @@ export const http = polledKind({
     judgeAnswer(given, noAnswer),
     given.tryTimeout ?? defaultTimeout,
   ],
-  afterReboot(settings, node) {
-    const { hostname, port, protocol } = new URL(realOf(settings).http);
-    const usualPort = protocol === 'https:' ? 443 : 80;
-    return serverOutlook({ host: hostname.replace(/^\[|\]$/g, ''), port: Number(port) || usualPort }, node);
-  },
+  afterReboot: (settings, node) => serverOutlook(serverOf(settings), node),
   poll: ({ tryTimeout = defaultTimeout, ...settings }, ports) => ({
     tryTimeout,
     async look(signal) {
@@ -143,6 +139,12 @@ function problemOf(text: string): string | undefined {
 function serverOnly(url: string): string {
   const { origin, pathname, search } = new URL(url);
   return pathname === '/' && search === '' ? `${origin}/` : `${origin}/***`;
+}
+
+export function serverOf(settings: { readonly http: string }): { host: string; port: number } {
+  const { hostname, port, protocol } = new URL(realOf(settings).http);
+  const usualPort = protocol === 'https:' ? 443 : 80;
+  return { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port) || usualPort };
 }
 
 function shown(url: string): string {

@@ -17,7 +17,8 @@ import { mountUnitName, pathOfUnit, simplifyPath } from '../systemd/unit-name.ts
 import { inspectUnitRemedy, unmetConditions, whyNotLoaded, whySkipped } from '../systemd/failures.ts';
 import { asUnknown, broken, checker, eventKind, met, unmet, type Condition, type Observation } from './condition.ts';
 import { absolutePath, optional } from './fields.ts';
-import { seeJobsBefore, unitCondition, type UnitContext, type UnitRules } from './unit.ts';
+import { unitCondition, type UnitContext, type UnitRules } from './unit-condition.ts';
+import { seeJobsBefore } from './unit.ts';
 
 /** Matches the path of a device, which somebody may write in place of its mount point. */
 const devicePath = /^\/+dev\/+((disk|mapper)\/|(sd|vd|xvd|nvme|dm-|md|drbd)\w*\d*$)/;

@@ -1,6 +1,6 @@
 /**
  * `resource: NAME` is met when pacemaker runs the resource on this node, or anywhere. muster polls it. The check needs
- * pacemaker, so it serves only `ready` of a service.
+ * pacemaker, so only a service after pacemaker can wait for it.
  */
 import * as z from 'zod/mini';
 import { askCrmMon, askNodeName, withoutNumber, type ClusterResource, type CrmView } from '../cluster/crm-mon.ts';
@@ -15,8 +15,8 @@ const resourceName = /^[A-Za-z_][A-Za-z0-9_.-]{0,254}$/;
 
 export const resource = polledKind({
   key: 'resource',
-  metWhen: 'pacemaker runs the resource on this node, and no part of it has failed or is blocked',
-  onlyReady: true,
+  metWhen:
+    'pacemaker runs the resource on this node, and no part of it has failed or is blocked; only for a service after pacemaker',
   schema: z.strictObject({
     resource: textField({
       error: 'must be the name of a cluster resource, such as `vip`',

@@ -6,7 +6,14 @@ import type * as z from 'zod/mini';
 import { redact } from '../lib/redact.ts';
 import { isBlind } from '../lib/reason-code.ts';
 import type { Ports } from '../ports.ts';
-import { withHint, type Condition, type Kind, type Observation, type PartSpec, type Polling } from './condition.ts';
+import {
+  withHint,
+  type CheckOptions,
+  type Condition,
+  type Kind,
+  type Observation,
+  type PartSpec,
+} from './condition.ts';
 import * as list from './list.ts';
 
 export type KindKey = keyof typeof list;
@@ -37,7 +44,7 @@ export type ConditionSpec = {
  */
 export function conditionOf(
   spec: ConditionSpec,
-  polling: Polling,
+  options: CheckOptions,
   ports: Ports,
   instead?: (part: PartSpec) => Condition | undefined,
 ): Condition {
@@ -45,7 +52,9 @@ export function conditionOf(
     const kind = kindOf(part);
     const made =
       instead?.(part) ??
-      kind.condition(part.settings, ports, polling, inner => make(inner, isNegated || part.kind === 'not'));
+      kind.condition(part.settings, ports, { ...options, isNegated }, inner =>
+        make(inner, isNegated || part.kind === 'not'),
+      );
     return isNegated && kind.parts === undefined ? filtered(made, unlessBlind) : made;
   };
   return filtered(make(spec, false), withoutSecrets);
@@ -70,6 +79,11 @@ export function partsOf(spec: ConditionSpec): readonly ConditionSpec[] {
  */
 export function leavesOf(spec: ConditionSpec): readonly ConditionSpec[] {
   return 'parts' in spec.settings ? partsOf(spec).flatMap(leavesOf) : [spec];
+}
+
+/** True if a part of the check can be met only while pacemaker runs. */
+export function needsCluster(spec: ConditionSpec): boolean {
+  return leavesOf(spec).some(({ kind }) => kind === 'resource');
 }
 
 /**

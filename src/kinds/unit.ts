@@ -3,29 +3,29 @@
  * `inactive`. muster follows D-Bus signals.
  */
 import * as z from 'zod/mini';
-import { askLastWords, logLeads } from '../cluster/logs.ts';
-import { untilAborted } from '../lib/async.ts';
 import { noted } from '../lib/schema.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
 import { deviceOutlook } from '../outlook/devices.ts';
 import { mountOutlook } from '../outlook/mounts.ts';
-import { idleUnitOutlook, unitOutlook } from '../outlook/units.ts';
-import { isDevice, isUp, restartIsDue, startIsQueued, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
+import { idleUnitOutlook, onDemandOutlook, unitOutlook } from '../outlook/units.ts';
+import { isInactive, isUp, restartIsDue, startIsQueued, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
 import { completeUnitName, isUnitName, pathOfUnit, unitType } from '../systemd/unit-name.ts';
 import { toPullIn, stateOf, unmetConditions, whyNotLoaded, whyServiceDown, whySkipped } from '../systemd/failures.ts';
 import {
-  askForReason,
-  asUnknown,
   broken,
   eventKind,
   met,
-  unknown,
   unmet,
   type Condition,
   type Observation,
+  type UnitToStart,
+  type WaitingRun,
 } from './condition.ts';
 import { optional, textField, unitPattern, withRules } from './fields.ts';
+import { judgeIdleService } from './idle-service.ts';
+import { checkUptime, mayHaveCrashed } from './restarted-service.ts';
+import { unitCondition, type UnitContext, type UnitRules } from './unit-condition.ts';
 
 /** The schema of a unit name in muster.yaml. It appends `.service` to a name without a suffix. */
 export const unitName = textField({
@@ -49,7 +49,7 @@ const fields = z.strictObject({
   state: noted(z._default(wantedState, 'active'), {
     description: 'the state to wait for',
     values: {
-      active: 'it is active, or is a oneshot that has succeeded',
+      active: 'it is in operation',
       finished: 'the service has run in this boot, succeeded and ended',
       inactive: 'the unit is not running',
     },
@@ -65,7 +65,7 @@ const fields = z.strictObject({
 
 export const unit = eventKind({
   key: 'unit',
-  metWhen: 'the unit is active, or is a oneshot without `RemainAfterExit=` that has succeeded in this boot',
+  metWhen: 'the unit is active, is a oneshot that has succeeded in this boot, or has run and its socket listens',
   schema: withRules(fields, ({ unit, state, start }, refuse) => {
     if (start && state === 'inactive')
       refuse('start', 'a unit that must be inactive is not started: leave out `start` or `state`');
@@ -77,109 +77,53 @@ export const unit = eventKind({
   afterReboot({ unit, state }, node) {
     if (state === 'inactive') return idleUnitOutlook(unit, node);
     if (unitType(unit) === 'mount') return mountOutlook({ mount: pathOfUnit(unit) }, node);
-    return unitType(unit) === 'device' ? deviceOutlook(pathOfUnit(unit), node) : unitOutlook(unit, node);
+    if (unitType(unit) === 'device') return deviceOutlook(pathOfUnit(unit), node);
+    return state === 'active' ? onDemandOutlook(unit, node) : unitOutlook(unit, node);
   },
-  condition({ unit, state, start }, ports, { startsAgain }) {
-    if (start !== true) return unitCondition(unit, unitRules(state), ports);
-    const condition = unitCondition(unit, startsAgain ? startedAgain(unitRules(state)) : unitRules(state), ports);
-    const before = unitCondition(unit, unitRules(state, true), ports);
-    const look = (signal: AbortSignal) => before.look(signal);
-    return { ...condition, look, starts: [{ unit, look }] };
+  condition({ unit, state, start }, ports, { startsAgain, isNegated, run }) {
+    // Under `not:`, a service that is idle must not count, and one that has just restarted must.
+    const isInOperation = state === 'active' && isNegated !== true;
+    const conditionWith = (rules: UnitRules): Condition =>
+      unitCondition(unit, isInOperation ? withServiceRules(rules, ports, run) : rules, ports);
+    const beforeStart = unitRules(state, true);
+    const toStart: UnitToStart = { unit, look: signal => unitCondition(unit, beforeStart, ports).look(signal) };
+
+    if (start !== true) {
+      const condition = conditionWith(unitRules(state));
+      return run ? withFirstStart(condition, toStart, run) : condition;
+    }
+    const condition = conditionWith(startsAgain ? startedAgain(unitRules(state)) : unitRules(state));
+    return { ...condition, look: signal => conditionWith(beforeStart).look(signal), starts: [toStart] };
   },
 });
 
-// To watch a unit, muster first judges the basic state that systemd reports, such as `active`. It fetches the unit's
-// other properties over D-Bus only if that is not enough.
-
-export interface UnitRules {
-  /**
-   * Decides from the unit's basic state, such as `active` or `failed`, whether the prerequisite is met. Returns
-   * undefined if `byDetails` must decide from further properties.
-   */
-  byState(state: UnitState): Observation | undefined;
-  byDetails(details: UnitDetails, context: UnitContext): Observation;
-}
-
-export interface UnitContext {
-  /**
-   * The active units that can start the awaited unit later: a timer, path or socket unit, or a unit that names it in
-   * Upholds=.
-   */
-  readonly starters: readonly string[];
-  /**
-   * The dependencies that keep the unit from starting: device units that are missing, and systemd-fsck units that
-   * failed.
-   */
-  readonly lacking: readonly UnitState[];
-  /**
-   * True if muster has seen the unit run since it began to watch it. muster must remember that, because systemd unloads
-   * a finished unit that nothing refers to.
-   */
-  readonly ran: boolean;
-}
-
-export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Condition {
-  const { systemd, clock } = ports;
-  const silent = asUnknown(`${unit}: systemd did not answer`);
-  const statesOf = async (names: string[]) => (names.length === 0 ? [] : await systemd.list(names));
-
-  async function explain(ran: boolean, signal: AbortSignal): Promise<Observation> {
-    const details = await systemd.details(unit);
-    const seen = rules.byState(details);
-    if (seen) return seen;
-
-    const { triggeredBy, upheldBy, requires, bindsTo } = details;
-    const [triggers, needed] = await Promise.all([
-      statesOf([...triggeredBy, ...upheldBy]),
-      statesOf([...new Set([...requires, ...bindsTo])].filter(name => /^systemd-fsck@|\.device$/.test(name))),
-    ]);
-    const starters = triggers.filter(({ activeState }) => activeState === 'active').map(({ id }) => id);
-    const lacking = needed.filter(state => (isDevice(state) ? !isUp(state) : state.activeState === 'failed'));
-    const observation = rules.byDetails(details, { starters, lacking, ran });
-
-    const hasFailed = observation.status !== 'met' && (details.activeState === 'failed' || restartIsDue(details));
-    const words = hasFailed ? await askLastWords(ports, details, signal) : undefined;
-    return words === undefined
-      ? observation
-      : { ...observation, reason: `${observation.reason}; ${logLeads.unit}${words}` };
-  }
-
-  async function checkOnce(signal: AbortSignal): Promise<Observation> {
-    const [state] = await systemd.list([unit]);
-    if (!state) return unknown(`${unit}: systemd did not tell its state`);
-    return rules.byState(state) ?? (await explain(false, signal));
-  }
-
+/** Adds to the rules of `state: active` that a running service may not count, and that an idle one may. */
+function withServiceRules(rules: UnitRules, ports: Ports, run: WaitingRun | undefined): UnitRules {
   return {
-    look: signal => untilAborted(checkOnce(signal).catch(silent), signal),
-    watch(report, signal) {
-      let latest: UnitState | undefined;
-      let ran = false;
-      const look = () => explain(ran, signal).catch(silent);
-
-      const changed = (state: UnitState) => {
-        latest = state;
-        // systemd 239 does not signal the state `failed` before an automatic restart.
-        ran = state.activeState !== 'failed' && !restartIsDue(state) && (ran || isAtWork(state));
-        const observation = rules.byState(state);
-        if (observation) report(observation);
-        // muster retries the request for the unit's details if it fails. A new event comes when systemd is back after
-        // an outage, but not after a single lost D-Bus call.
-        else void askForReason({ look, report, isCurrent: () => state === latest }, clock, signal);
-      };
-
-      systemd.watch(unit, changed, signal);
+    byState(state, history) {
+      const seen = rules.byState(state, history);
+      if (seen === undefined || !mayHaveCrashed(state, history)) return seen;
+      return checkUptime(state.name, history, ports).then(tooYoung => tooYoung ?? seen);
+    },
+    async byDetails(details, context) {
+      const seen = await rules.byDetails(details, context);
+      if (seen.status !== 'unmet') return seen;
+      return (await judgeIdleService(details, context, ports.files, run)) ?? seen;
     },
   };
 }
 
-/**
- * True if the unit has reached its ExecStart= command and is still running. ExecCondition= and ExecStartPre= do not
- * count, because systemd may still skip the unit at that stage.
- */
-function isAtWork({ activeState, subState }: UnitState): boolean {
-  if (activeState === 'activating') return /^start(-post)?$/.test(subState);
-  return activeState === 'active' && subState === 'running';
+/** Has the run start a service that waits for its first client. */
+function withFirstStart(condition: Condition, toStart: UnitToStart, run: WaitingRun): Condition {
+  let isRequested = false;
+  const watch: Condition['watch'] = (report, signal) =>
+    condition.watch(seen => {
+      report(seen);
+      if (seen.reasonCode !== 'awaits-client' || isRequested) return;
+      isRequested = true;
+      run.startOnce(toStart);
+    }, signal);
+  return { ...condition, watch };
 }
 
 // The following functions say what the state of a unit means for `unit:`. They have no side effects.
@@ -203,9 +147,9 @@ function unitRules(wanted: WantedState, yetToStart = false): UnitRules {
       if (hasFinished(details, context, wanted)) return met(`${name} has finished successfully`);
 
       // muster has yet to start this unit, so an earlier failure makes the prerequisite only unmet, not broken.
-      if (yetToStart && !details.refuseManualStart && loadState === 'loaded' && isDown(details))
+      if (yetToStart && !details.refuseManualStart && loadState === 'loaded' && isInactive(details))
         return unmet(`${name} ${whyServiceDown(details).fact}`, 'muster starts it in the next run');
-      return explainDown(details, context.starters.join(' and '));
+      return explainDown(details, context.starters);
     },
   };
 }
@@ -224,10 +168,6 @@ function startedAgain(rules: UnitRules): UnitRules {
       return unmet(`${details.name} ${fact}, and muster starts it again`, remedy, 'started-again');
     },
   };
-}
-
-function isDown({ activeState }: UnitState): boolean {
-  return activeState === 'inactive' || activeState === 'failed';
 }
 
 function notUpByState(state: UnitState): Observation | undefined {
@@ -249,7 +189,7 @@ function notUpByState(state: UnitState): Observation | undefined {
     return unmet(`${name} is starting${subState === 'start' ? '' : ` (${subState})`}`, seeUnit);
   if (activeState === 'deactivating') return unmet(`${name} is stopping (${subState})`, seeUnit);
   if (activeState === 'maintenance') return unmet(`${name} is ${stateOf(state)}`);
-  if (!isDown(state) || !startIsQueued(state)) return undefined;
+  if (!isInactive(state) || !startIsQueued(state)) return undefined;
   return unmet(`${name} is ${activeState}, and its start is queued`, seeJobsBefore(name));
 }
 
@@ -291,16 +231,17 @@ function hasFinished({ service, ...unit }: UnitDetails, { ran }: UnitContext, wa
   return (isOneshot || wanted === 'finished') && (ran || (unit.inactiveEnterAt > 0 && !wasReset));
 }
 
-function explainDown(details: UnitDetails, starters: string): Observation {
+function explainDown(details: UnitDetails, starterUnits: readonly string[]): Observation {
   const { name } = details;
+  const starters = starterUnits.join(' and ');
   const { fact, remedy } = whyServiceDown(details);
   if (restartIsDue(details)) return unmet(`${name} ${fact}, and systemd starts it again`, remedy);
   if (details.activeState === 'failed') {
-    if (starters !== '') return unmet(`${name} ${fact}, and ${starters} starts it again`, remedy);
-    return broken(
-      `${name} ${fact}, and nothing starts it again`,
-      `${remedy}; then: systemctl restart ${shellQuote(name)}`,
-    );
+    const toRestart = `${remedy}; then: systemctl restart ${shellQuote(name)}`;
+    if (starters === '') return broken(`${name} ${fact}, and nothing starts it again`, toRestart);
+    if (starterUnits.every(starter => unitType(starter) === 'socket'))
+      return unmet(`${name} ${fact}, and only a client would start it again`, toRestart);
+    return unmet(`${name} ${fact}, and ${starters} starts it again`, remedy);
   }
 
   const skipped = unmetConditions(details) === '' ? undefined : whySkipped(details);
@@ -330,7 +271,7 @@ function idleByState(state: UnitState): Observation | undefined {
     );
   }
 
-  if (!isDown(state)) return unmet(`${name} is ${stateOf(state)}`);
+  if (!isInactive(state)) return unmet(`${name} is ${stateOf(state)}`);
   if (startIsQueued(state)) return unmet(`${name} is ${activeState}, and its start is queued`);
   if (restartIsDue(state)) return unmet(`${name} is down, and systemd starts it again`);
   if (state.loadState === 'not-found') return met(`${name} does not exist, so it does not run`);

@@ -5,6 +5,10 @@
 export type ReasonCode = NetworkReasonCode | ClusterReasonCode | UnitReasonCode;
 
 type UnitReasonCode =
+  /** The socket of a service listens, but no client has started the service yet. */
+  | 'awaits-client'
+  /** The service runs again after a crash, but not yet for long enough. */
+  | 'just-restarted'
   /** A mount point has neither a line in /etc/fstab nor a unit. */
   | 'no-mount-unit'
   /** Somebody has cancelled or replaced the start job of the unit. */

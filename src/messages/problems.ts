@@ -107,7 +107,8 @@ export const problems = {
   'only-ready': {
     words: 'corosync would wait for something that only the cluster provides',
     cause: 'Cluster resources start after pacemaker.',
-    remedy: 'Use it as `ready:` of a service, or wait for the storage or network under the resource.',
+    remedy:
+      'Name the entry only in `requires:` of a service after pacemaker, or wait for the storage or network under the resource.',
   },
   'duplicate-service': {
     words: 'a service is listed twice',

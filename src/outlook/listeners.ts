@@ -1,4 +1,6 @@
 /** Predicts whether the program behind a socket of this node starts at boot. */
+import type { Commands } from '../ports.ts';
+import { unitOfProcess } from '../systemd/process-unit.ts';
 import { byLastBoot, lost, lostUnlessSeen, unitFolder, type Outlook, type RunningNode } from './outlook.ts';
 import { unitOutlook } from './units.ts';
 
@@ -6,8 +8,7 @@ export type Socket = { readonly path: string } | { readonly port: number };
 
 export async function listenerOutlook(socket: Socket, node: RunningNode): Promise<Outlook> {
   const name = 'path' in socket ? socket.path : `port ${socket.port}`;
-  const pids = await listeningProcesses(socket, node);
-  const unit = pids.includes('1') ? await socketUnitOf(socket, node) : await unitOfProcess(pids[0], node);
+  const unit = await listeningUnit(socket, node);
   if (unit === undefined) return byLastBoot(node, `muster cannot tell which unit listens on ${name}`, [unitFolder]);
   if (/^(docker|containerd|podman)\b/.test(unit))
     return byLastBoot(node, `a container listens on ${name}, and muster cannot tell whether it starts at boot`, [
@@ -22,13 +23,41 @@ export async function listenerOutlook(socket: Socket, node: RunningNode): Promis
   return lostUnlessSeen(node, lost('made-by-hand', reason, 'start it in a unit, and enable that'), [unitFolder]);
 }
 
+async function listeningUnit(socket: Socket, node: RunningNode): Promise<string | undefined> {
+  const pids = await listeningProcesses(socket, node);
+  if (pids.includes('1')) return socketUnitOf(socket, node);
+  return pids[0] === undefined ? undefined : unitOfProcess(pids[0], node.ports.files);
+}
+
 async function listeningProcesses(socket: Socket, node: RunningNode): Promise<string[]> {
-  const isUnix = 'path' in socket;
-  const argv = ['ss', '--no-header', '--listening', '--numeric', '--processes', isUnix ? '--unix' : '--tcp'];
-  return (await linesOf(argv, node)).flatMap(line => {
+  const family = 'path' in socket ? 'unix' : 'tcp';
+  const listeners = await node.once(`${family} listeners`, () =>
+    readListeners(family, node.ports.commands, node.signal),
+  );
+  return listeners.filter(({ address }) => isAddressOf(socket, address)).flatMap(({ pids }) => pids);
+}
+
+export interface Listener {
+  /** A path, or an address with its port as ss prints it, such as `*:80` or `[::1]:80`. */
+  readonly address: string;
+  /** False for a socket of datagrams or packets, to which `unix:` cannot connect. */
+  readonly isStream: boolean;
+  readonly pids: readonly string[];
+}
+
+export async function readListeners(
+  family: 'tcp' | 'unix',
+  commands: Commands,
+  signal: AbortSignal,
+): Promise<Listener[]> {
+  const argv = ['ss', '--no-header', '--listening', '--numeric', '--processes', `--${family}`];
+  const { stdout } = await commands.run(argv, { timeout: 10_000, signal });
+  return stdout.split('\n').flatMap(line => {
     const [, columns = '', processes = ''] = /^(.*?)users:\((.*)/.exec(line) ?? [];
-    if (!columns.split(/\s+/).some(word => isAddressOf(socket, word))) return [];
-    return Array.from(processes.matchAll(listedProcess), ([, pid = '']) => pid);
+    const address = columns.split(/\s+/).find(word => (family === 'unix' ? word.startsWith('/') : /:\d+$/.test(word)));
+    if (address === undefined) return [];
+    const pids = Array.from(processes.matchAll(listedProcess), ([, pid = '']) => pid);
+    return [{ address, isStream: family === 'tcp' || columns.startsWith('u_str'), pids }];
   });
 }
 
@@ -39,24 +68,18 @@ async function listeningProcesses(socket: Socket, node: RunningNode): Promise<st
 const listedProcess = /\(".{0,15}",pid=(\d+),fd=\d+\)/g;
 
 async function socketUnitOf(socket: Socket, node: RunningNode): Promise<string | undefined> {
-  const lines = await linesOf(['systemctl', 'list-sockets', '--no-legend', '--full'], node);
-  const rows = lines.map(line => line.trim().split(/\s+/));
+  const rows = await node.once('socket units', () => listSocketUnits(node.ports.commands, node.signal));
   return rows.find(([address = '']) => isAddressOf(socket, address))?.find(word => /^[^/]+\.socket$/.test(word));
 }
 
-function isAddressOf(socket: Socket, address: string): boolean {
+export function isAddressOf(socket: Socket, address: string): boolean {
   const inRun = (path: string) => path.replace(/^\/var\/run\//, '/run/');
   return 'path' in socket ? inRun(address) === inRun(socket.path) : address.endsWith(`:${socket.port}`);
 }
 
-async function unitOfProcess(pid: string | undefined, { ports }: RunningNode): Promise<string | undefined> {
-  const groups = pid === undefined ? '' : ((await ports.files.read(`/proc/${pid}/cgroup`)) ?? '');
-  return /^\d+:(?:name=systemd)?:.*?\/([^/]+\.(?:service|scope))(?:\/|$)/m.exec(groups)?.[1];
-}
-
-function linesOf(argv: readonly string[], node: RunningNode): Promise<string[]> {
-  return node.once(argv.join(' '), async () => {
-    const { stdout } = await node.ports.commands.run(argv, { timeout: 10_000, signal: node.signal });
-    return stdout.split('\n');
-  });
+/** Returns the words of a row for each address on which systemd listens: the address, its socket unit and its service. */
+export async function listSocketUnits(commands: Commands, signal: AbortSignal): Promise<string[][]> {
+  const argv = ['systemctl', 'list-sockets', '--no-legend', '--full'];
+  const { stdout } = await commands.run(argv, { timeout: 10_000, signal });
+  return stdout.split('\n').map(line => line.trim().split(/\s+/));
 }

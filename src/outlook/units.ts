@@ -3,7 +3,7 @@ import { sbds } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { walk } from '../lib/graph.ts';
 import { shellQuote } from '../lib/shell.ts';
-import { isUp, type UnitFacts } from '../systemd/systemd.ts';
+import { isUp, socketsOf, type UnitFacts } from '../systemd/systemd.ts';
 import { unitType } from '../systemd/unit-name.ts';
 import { toPullIn, unmetConditions, whyNotLoaded } from '../systemd/failures.ts';
 import {
@@ -53,6 +53,13 @@ export async function unitOutlook(name: string, node: RunningNode): Promise<Outl
   }
 
   return unwantedOutlook(unit, node);
+}
+
+/** Like `unitOutlook`, for a unit that muster starts by itself if a socket listens for it. */
+export async function onDemandOutlook(name: string, node: RunningNode): Promise<Outlook> {
+  const sockets = await Promise.all(socketsOf(await node.unit(name)).map(socket => runsAtBoot(socket, node)));
+  const startedByMuster = sockets.includes(true) ? new Set([...node.startedByMuster, name]) : node.startedByMuster;
+  return unitOutlook(name, { ...node, startedByMuster });
 }
 
 /** Predicts the fate of a unit that no unit of the boot pulls in. */

@@ -76,6 +76,8 @@ export function connectSystemd(options: { bus: Bus; address?: string; patience?:
       const values = await Promise.all(manager.batch(() => settingNames.map(read)));
       return decodeSettings(Object.fromEntries(settingNames.map((name, i) => [name, values[i]])));
     },
+    restarts: async service =>
+      property(`tell NRestarts of ${service}`, unitPath(checked(service)), interfaces.service, 'NRestarts'),
     async order(unit, direction) {
       const name = direction === 'after' ? 'After' : 'Before';
       return property(`tell what ${unit} is ordered ${direction}`, unitPath(checked(unit)), interfaces.unit, name);

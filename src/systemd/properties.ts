@@ -84,6 +84,7 @@ const unitFields = {
   triggeredBy: list('TriggeredBy'),
   dropInPaths: list('DropInPaths'),
   refuseManualStart: flag('RefuseManualStart'),
+  stopWhenUnneeded: flag('StopWhenUnneeded'),
   inactiveExitAt: time('InactiveExitTimestampMonotonic'),
   activeEnterAt: time('ActiveEnterTimestampMonotonic'),
   activeExitAt: time('ActiveExitTimestampMonotonic'),

@@ -103,6 +103,8 @@ export interface Systemd {
   unit(unit: string): Promise<UnitFacts>;
   /** Returns the settings of a service, or undefined for a unit of another type. */
   settings(unit: string): Promise<ServiceSettings | undefined>;
+  /** Returns how often Restart= has started a service again since somebody last started it. */
+  restarts(service: string): Promise<number>;
   /** Returns the units that this unit is ordered after, or before. */
   order(unit: string, direction: 'after' | 'before'): Promise<readonly string[]>;
   /**
@@ -168,6 +170,20 @@ export function isUp(state: { readonly activeState: string } | undefined): boole
   return state?.activeState === 'active' || state?.activeState === 'reloading' || state?.activeState === 'refreshing';
 }
 
+/** True if the unit is inactive or failed. It may still have a job. */
+export function isInactive(state: UnitState | undefined): boolean {
+  return state?.activeState === 'inactive' || state?.activeState === 'failed';
+}
+
+/**
+ * True if a unit that ran or was about to start has got a new job. Signals omit the type of a job, so it may turn out to
+ * be a reload or a restart. A service that ends by itself gets no job.
+ */
+export function isStopRequest(before: UnitState | undefined, { job }: UnitState): boolean {
+  if (before === undefined || job === undefined || job.id === before.job?.id) return false;
+  return !isInactive(before) || before.job !== undefined;
+}
+
 export function isDevice({ name }: UnitState): boolean {
   return name.endsWith('.device');
 }
@@ -191,4 +207,9 @@ export function startIsQueued({ job }: UnitState): boolean {
 /** Returns the units that pull this one in or trigger it. */
 export function startersOf({ wantedBy, requiredBy, boundBy, upheldBy, triggeredBy }: UnitFacts): string[] {
   return [...wantedBy, ...requiredBy, ...boundBy, ...upheldBy, ...triggeredBy];
+}
+
+/** Returns the sockets that start a service on demand. The main one comes first, because it has the shortest name. */
+export function socketsOf({ triggeredBy }: UnitFacts): string[] {
+  return triggeredBy.filter(unit => unit.endsWith('.socket')).toSorted((first, second) => first.length - second.length);
 }

@@ -142,7 +142,7 @@ describe('start: true', () => {
     },
     {
       title: 'a dry run tells of a start that would bring up the cluster',
-      needs: { store: started({ wants: ['corosync.service'] }) },
+      needs: { store: started({ requires: ['corosync.service'] }) },
       dryRun: true,
       deadline: '5s',
       comes: ['5s late 124'],

@@ -84,6 +84,23 @@ describe('resource, in the file', () => {
   });
 
   it.each([
+    ['[corosync, pacemaker, { unit: app, requires: [vip] }]', undefined],
+    ['[corosync, { unit: pacemaker, requires: [vip] }, { unit: app, requires: [vip] }]', 'only-ready'],
+    ['[{ unit: app, requires: [vip] }, corosync, pacemaker]', 'only-ready'],
+    ['[corosync, { unit: app, requires: [vip] }]', 'only-ready'],
+  ])('is allowed only in requires after pacemaker: %s', (services, code) => {
+    expect(problems(`prerequisites: { vip: { resource: vip } }\nservices: ${services}`)?.[0]?.[0]).toBe(code);
+  });
+
+  it('is refused if corosync would wait for it through the after of another entry', () => {
+    const entries = '{ vip: { resource: vip }, data: { path: /srv, after: [vip] } }';
+    const found = problems(
+      `prerequisites: ${entries}\nservices: [corosync, pacemaker, { unit: app, requires: [vip] }]`,
+    );
+    expect(found?.map(([code]) => code)).toEqual(['only-ready']);
+  });
+
+  it.each([
     ['[corosync, pacemaker, { unit: app, ready: { resource: vip } }]', undefined],
     ['[corosync, pacemaker, { unit: app, ready: { all: [{ resource: vip }, { tcp: "127.0.0.1:80" }] } }]', undefined],
     [

@@ -39,6 +39,7 @@ describe('unit', () => {
     world.systemd.set(unit, { activeState: 'activating', subState: 'start' });
     const { told, abort } = await watch(world);
     world.systemd.set(unit, { activeState: 'active', subState: 'running' });
+    await world.clock.advance(0);
     world.systemd.set(unit, { activeState: 'deactivating', subState: 'stop' });
     abort.abort();
     expect(told.map(({ status }) => status)).toEqual(['unmet', 'met', 'unmet']);

@@ -29,12 +29,12 @@ it.each<[string, string, Setup]>([
   ],
   [
     'started by its socket',
-    'unknown',
+    'starts',
     { enabled: ['db.socket'], units: { 'db.socket': { triggers: enabled }, ...db({}).units } },
   ],
   [
     'enabled until the next boot, beside an enabled socket',
-    'unit-not-at-boot',
+    'starts',
     {
       enabled: ['db.socket'],
       units: { 'db.socket': { triggers: enabled }, ...db({ unitFileState: 'enabled-runtime' }).units },

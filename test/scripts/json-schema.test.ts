@@ -154,10 +154,13 @@ describe('the schema as such', () => {
         const main = properties[kind]?.['examples'] as unknown[] | undefined;
         for (const example of examples as unknown[]) {
           const prerequisite = { ...(main ? { [kind]: main[0] } : {}), ...beside[field], [field]: example };
-          const { onlyReady = false }: { readonly onlyReady?: boolean } = kinds[kind as keyof typeof kinds];
-          const file = onlyReady
-            ? { services: ['corosync', 'pacemaker', { unit: 'a', ready: prerequisite }] }
-            : { prerequisites: { a: prerequisite } };
+          const file =
+            kind === 'resource'
+              ? {
+                  prerequisites: { a: prerequisite },
+                  services: ['corosync', 'pacemaker', { unit: 'b', requires: ['a'] }],
+                }
+              : { prerequisites: { a: prerequisite } };
           const text = JSON.stringify({ version: 1, ...file });
           expect(readConfig([{ file: 'example', text }]).diagnostics, text).toBeUndefined();
           expect(accepts(JSON.parse(text)), text).toBe(true);

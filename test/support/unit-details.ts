@@ -35,6 +35,7 @@ export function plainUnit(name: string): UnitDetails {
     upheldBy: [],
     triggeredBy: [],
     dropInPaths: [],
+    stopWhenUnneeded: false,
     refuseManualStart: false,
     inactiveExitAt: 0,
     activeEnterAt: 0,

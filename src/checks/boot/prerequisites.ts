@@ -89,8 +89,9 @@ async function outlookOf({ spec, polling }: Prerequisite, node: RunningNode): Pr
     const outlook = await kindOf(part).afterReboot(part.settings, node, ofPart);
     if (outlook.is === 'lost' || outlook.ifUnmetNow === 'harmless' || isCombined) return outlook;
 
-    const { status, reason, hint } = await conditionOf(own, polling, node.ports).look(node.signal);
-    if (status === 'met') return outlook;
+    const { status, reason, hint, reasonCode } = await conditionOf(own, polling, node.ports).look(node.signal);
+    // One crash says nothing about the next boot, and a crash loop has a check of its own.
+    if (status === 'met' || reasonCode === 'just-restarted') return outlook;
     // If the prerequisite is unmet although the cluster runs, muster predicts a failed boot. If the cluster is down,
     // muster cannot tell, because the prerequisite may just be late, or this may be an image build without storage.
     if (status === 'unknown' || !node.isClusterUp || outlook.ifUnmetNow === 'doubtful') return notKnown(reason);

@@ -136,6 +136,7 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
     details: name => bus.ready('details').then(() => details(name)),
     unit: name => bus.ready('unit').then(() => details(name)),
     settings: name => bus.ready('settings').then(() => details(name).service),
+    restarts: name => bus.ready('restarts').then(() => details(name).service?.restarts ?? 0),
     order: (name, direction) => bus.ready('order').then(() => details(name)[direction]),
     // `expectStarts` does nothing in the simulation, because only the real D-Bus client has subscriptions to set up
     // before a start.

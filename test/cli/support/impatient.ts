@@ -49,6 +49,7 @@ export function impatient(systemd: Systemd, { patience, clock, closed }: Connect
     cancel: job => ask('cancel', systemd.cancel(job)),
     resetFailed: unit => ask('resetFailed', systemd.resetFailed(unit)),
     jobsBefore: job => ask('jobsBefore', systemd.jobsBefore(job)),
+    restarts: unit => ask('restarts', systemd.restarts(unit)),
     jobsAfter: job => ask('jobsAfter', systemd.jobsAfter(job)),
     systemState: () => ask('systemState', systemd.systemState()),
     version: () => ask('version', systemd.version()),

@@ -62,7 +62,7 @@ describe('pcsd is started however the run ends', () => {
       needs: waiting,
       services: ['corosync.service', 'pacemaker.service', 'pcsd.service', { unit: 'web.service', evenIfHeld: true }],
       units: [{ name: 'web.service' }],
-      comes: ['5s start pcsd', '6.7s start web', '6.7s late 124'],
+      comes: ['5s start pcsd', '6.7s start web', '9.7s late 124'],
     },
     {
       title: 'pcsd cannot bind: the cluster is verified all the same',

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { judgeJobEnd, judgeRefusal } from '../../../src/engine/job.ts';
-import { describeFall, hasFallen } from '../../../src/engine/verify.ts';
+import { describeFall, hasFallen } from '../../../src/engine/service-failure.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { createVirtualSystemd } from '../../harnesses/simulation/systemd.ts';
 import type { ServiceDetails, UnitCondition, UnitDetails } from '../../../src/systemd/systemd.ts';

@@ -155,7 +155,7 @@ describe('a remote node', () => {
       title: 'no cluster in the list at all',
       services: ['app.service'],
       units: [{ name: 'app.service' }],
-      comes: ['0s start app', '0s ready 0'],
+      comes: ['0s start app', '3s ready 0'],
     },
     {
       title: 'a service between corosync and pacemaker that fails: no corosync is left',

@@ -294,7 +294,7 @@ describe('other lists of services', () => {
       title: 'a unit that muster knows nothing of is ready when it is active',
       services: ['corosync.service', 'pacemaker.service', 'app.service'],
       units: [{ name: 'app.service', starts: [{ takes: 700 }] }],
-      comes: ['0s start corosync', '0.3s start pacemaker', '0.3s start app', '2.3s ready 0'],
+      comes: ['0s start corosync', '0.3s start pacemaker', '0.3s start app', '4s ready 0'],
       tells: ['service-ready app 1s'],
     },
   ]);

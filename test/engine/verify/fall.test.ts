@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { hasFallen } from '../../../src/engine/verify.ts';
+import { hasFallen } from '../../../src/engine/service-failure.ts';
 import type { UnitState } from '../../../src/systemd/systemd.ts';
 import { plainUnit } from '../../support/unit-details.ts';
 

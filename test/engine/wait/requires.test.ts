@@ -21,7 +21,7 @@ describe('what only services behind pacemaker require', () => {
       needs: { a: event('met 1s'), data: event('met 10s') },
       units: [app],
       services: withApp('data'),
-      comes: [...cluster(1000), '10s start app', '10.1s start pcsd', '11.8s ready 0'],
+      comes: [...cluster(1000), '10s start app', '10.1s start pcsd', '13.1s ready 0'],
       tells: ['gate-passed 1s', 'service-waiting app 1.3s', 'prerequisite-met data 10s'],
     },
     ...[{ dies: { after: 1000, exitStatus: 1 } }, { takes: 100 }].map((start): Schedule => ({
@@ -30,17 +30,17 @@ describe('what only services behind pacemaker require', () => {
       units: [{ name: 'extra.service', starts: [{ takes: 0, ...start }] }, { name: 'never.service' }, app],
       services: [
         ...['corosync.service', 'pacemaker.service'],
-        { unit: 'extra.service', required: false, readyTimeout: 5000, ready },
+        { unit: 'extra.service', required: false, attempts: 1, readyTimeout: 5000, ready },
         { unit: 'app.service', requires: ['data'] },
       ],
-      comes: [...cluster(0), '0.3s start extra', '60s start app', '60.1s degraded 0'],
+      comes: [...cluster(0), '0.3s start extra', '60s start app', '63.1s degraded 0'],
     })),
     {
       title: 'may come when the cluster is up: it is what the cluster provides',
       needs: { data: unit('met 2.5s') },
       units: [app],
       services: withApp('data'),
-      comes: [...cluster(0), '2.5s start app', '2.6s start pcsd', '4.3s ready 0'],
+      comes: [...cluster(0), '2.5s start app', '2.6s start pcsd', '5.6s ready 0'],
       tells: ['service-ready pacemaker 2.3s', 'prerequisite-met data 2.5s'],
     },
     {
@@ -48,7 +48,7 @@ describe('what only services behind pacemaker require', () => {
       needs: { data: event('met 0.2s') },
       units: [app],
       services: withApp('data'),
-      comes: [...cluster(0), '0.3s start app', '0.4s start pcsd', '2.3s ready 0'],
+      comes: [...cluster(0), '0.3s start app', '0.4s start pcsd', '3.4s ready 0'],
       tells: ['prerequisite-watched data 0s', 'prerequisite-met data 0.3s'],
       neverTells: ['service-waiting'],
     },
@@ -57,7 +57,7 @@ describe('what only services behind pacemaker require', () => {
       needs: { a: event('met 0.1s, lost 3s, met 9s'), b: event('met 5s') },
       units: [app],
       services: withApp('a', 'b'),
-      comes: [...cluster(0), '9s start app', '9.1s start pcsd', '10.8s ready 0'],
+      comes: [...cluster(0), '9s start app', '9.1s start pcsd', '12.1s ready 0'],
       tells: ['prerequisite-lost a 3s', 'prerequisite-met b 5s', 'prerequisite-met a 9s'],
     },
     {
@@ -65,7 +65,7 @@ describe('what only services behind pacemaker require', () => {
       needs: { a: polled('met, silent 3.9s, met 12s'), b: event('met 5s') },
       units: [app],
       services: withApp('a', 'b'),
-      comes: [...cluster(0), '15s start app', '15.1s start pcsd', '16.8s ready 0'],
+      comes: [...cluster(0), '15s start app', '15.1s start pcsd', '18.1s ready 0'],
       tells: ['prerequisite-met b 5s', 'prerequisite-lost a 10s', 'prerequisite-met a 15s'],
     },
     {
@@ -84,7 +84,7 @@ describe('what only services behind pacemaker require', () => {
         { unit: 'app.service', requires: ['a'] },
         { unit: 'second.service', requires: ['b'] },
       ],
-      comes: [...cluster(0), '6s start app', '6.1s start second', '6.2s ready 0'],
+      comes: [...cluster(0), '6s start app', '6.1s start second', '9.2s ready 0'],
     },
     {
       title: 'is told of as skipped when the service was up already',
@@ -125,7 +125,7 @@ describe('what else names such a prerequisite', () => {
         'pacemaker.service',
         { unit: 'app.service', requires: ['data'] },
       ],
-      comes: [...cluster(1000), '4s start app', '4.1s ready 0'],
+      comes: [...cluster(1000), '4s start app', '7.1s ready 0'],
       tells: ['prerequisite-lost data 1.3s', 'prerequisite-met data 4s'],
     },
     {
@@ -139,14 +139,14 @@ describe('what else names such a prerequisite', () => {
       needs: { data: event('met 3s'), a: event('met', { after: ['data'] }) },
       units: [app],
       services: withApp('data'),
-      comes: [...cluster(3000), '3.3s start app', '3.4s start pcsd', '5.3s ready 0'],
+      comes: [...cluster(3000), '3.3s start app', '3.4s start pcsd', '6.4s ready 0'],
     },
     {
       title: 'its own `after`: it waits for its turn',
       needs: { a: event('met 1s'), data: event('met', { after: ['b'] }), b: event('met 5s') },
       units: [app],
       services: withApp('data', 'b'),
-      comes: [...cluster(1000), '5s start app', '5.1s start pcsd', '6.8s ready 0'],
+      comes: [...cluster(1000), '5s start app', '5.1s start pcsd', '8.1s ready 0'],
     },
   ]);
 });
@@ -177,7 +177,7 @@ describe('what a service requires does not come', () => {
       needs: { a: event('met 5s'), data: event('met 3s', { timeout: '2s' }) },
       units: [app],
       services: withApp('data'),
-      comes: [...cluster(5000), '5.3s start app', '5.4s start pcsd', '7.3s ready 0'],
+      comes: [...cluster(5000), '5.3s start app', '5.4s start pcsd', '8.4s ready 0'],
       tells: ['prerequisite-late data 2s', 'prerequisite-met data 3s'],
     },
     {
@@ -199,7 +199,7 @@ describe('what a service requires does not come', () => {
       needs: { data: event('lost', { required: false, timeout: '4s' }) },
       units: [app],
       services: withApp('data'),
-      comes: [...cluster(0), '4s start app', '4.1s start pcsd', '5.8s degraded 0'],
+      comes: [...cluster(0), '4s start app', '4.1s start pcsd', '7.1s degraded 0'],
       says: /missing but optional: data$/,
     },
     {
@@ -261,7 +261,7 @@ describe('a stack that was found up', () => {
       daemons: { corosync: up, pacemaker: up },
       units: [app],
       services: withApp('data'),
-      comes: ['3s start app', '3.1s start pcsd', '4.8s degraded 0'],
+      comes: ['3s start app', '3.1s start pcsd', '6.1s degraded 0'],
       tells: ['prerequisite-skipped a 0s', 'prerequisite-met data 3s'],
     },
     {

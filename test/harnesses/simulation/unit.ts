@@ -37,6 +37,7 @@ export interface VirtualUnit extends Omit<plain.VirtualUnit, 'initially' | 'star
   readonly upheldBy?: readonly string[];
   readonly triggeredBy?: readonly string[];
   readonly refuseManualStart?: boolean;
+  readonly stopWhenUnneeded?: boolean;
   readonly refuseManualStop?: boolean;
   readonly dropInPaths?: readonly string[];
   readonly execStartPre?: readonly (readonly string[])[];
@@ -159,6 +160,7 @@ export class FullUnit extends plain.LiveUnit {
       ...details,
       ...{ description, refuseManualStart, requires, requisite, bindsTo, upheldBy, triggeredBy, dropInPaths },
       partOf: file.partOf ?? [],
+      stopWhenUnneeded: file.stopWhenUnneeded ?? false,
       unitFileState: this.unitFileState,
       loadError: this.loadProblem?.message ?? '',
       conditions: this.#conditions(),

@@ -88,6 +88,11 @@ export function createFakeSystemd(): FakeSystemd {
       await Promise.resolve();
       return find(unit);
     },
+    restarts: async unit => {
+      if (fake.failing !== undefined) throw broken(fake.failing);
+      await Promise.resolve();
+      return find(unit).service?.restarts ?? 0;
+    },
     settings: async unit => {
       if (fake.failing !== undefined) throw broken(fake.failing);
       await Promise.resolve();

@@ -341,18 +341,19 @@ src/engine/bring-up.ts:
     code: waits.watchlist.abandon();
     becomes: ''
 
-src/engine/verify.ts:
-  test: test/engine/verify/proved-again.test.ts
+src/engine/service-failure.ts:
+  test: test/engine/verify/fall.test.ts
   restart-counts-as-fall:
-    test: test/engine/verify/fall.test.ts
     means: a daemon that systemd is about to start again counts as lost
     code: if (state === undefined || restartIsDue(state)) return false;
     becomes: if (state === undefined) return false;
   queued-start-counts-as-fall:
-    test: test/engine/verify/fall.test.ts
     means: a daemon between its end and its new start counts as lost
     code: state.activeState === 'inactive' && state.job === undefined
     becomes: state.activeState === 'inactive'
+
+src/engine/verify.ts:
+  test: test/engine/verify/proved-again.test.ts
   ready-though-down:
     test: test/engine/verify/verify-service.test.ts
     means: a daemon that answered and is gone counts as working
@@ -491,7 +492,7 @@ src/engine/start-service.ts:
     becomes: ''
   pause-not-awaited:
     means: all attempts come at once
-    code: ...backoffOptions(backoff),
+    code: '...backoffOptions({ ...backoff, initial }),'
     becomes: 'minTimeout: 0,'
   jitter-not-awaited:
     test: test/engine/start-service/backoff.test.ts
@@ -500,8 +501,8 @@ src/engine/start-service.ts:
     becomes: ''
   one-attempt-more:
     means: more starts than the file allows
-    code: 'retries: attempts - 1'
-    becomes: 'retries: attempts'
+    code: 'retries: attempts - earlier - 1'
+    becomes: 'retries: attempts - earlier'
   hopeless-tried-again:
     test: test/engine/start-service/hopeless.test.ts
     means: a masked unit is asked for again and again
@@ -591,7 +592,7 @@ src/engine/watchlist.ts:
   test: test/engine/watchlist.test.ts
   after-ignored:
     means: a mount is tried before its server answers
-    code: '&& one.prerequisite.after.every(isPast)'
+    code: 'after.every(isPast) &&'
     becomes: ''
   watched-for-ever:
     test: test/engine/wait/requires.test.ts

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Observation } from '../../../src/kinds/condition.ts';
 import { judgeMount } from '../../../src/kinds/mount.ts';
-import { unitCondition } from '../../../src/kinds/unit.ts';
+import { unitCondition } from '../../../src/kinds/unit-condition.ts';
 import { connectSystemd } from '../../../src/systemd/dbus-systemd.ts';
 import { suites } from '../../harnesses/lab/debian-tree.ts';
 import { createVirtualHost } from '../../harnesses/simulation/host.ts';

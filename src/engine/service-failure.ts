@@ -1,0 +1,50 @@
+/** Recognises and describes a service that has gone down. */
+import { ownWords } from '../cluster/logs.ts';
+import { noHistory, updateHistory } from '../kinds/unit-history.ts';
+import { formatDuration } from '../lib/duration.ts';
+import { whyServiceDown } from '../systemd/failures.ts';
+import { restartIsDue, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
+import type { RunContext } from './context.ts';
+import type { Ending } from './ending.ts';
+
+/** The reason why a service does not work. */
+export type Failure = { readonly detail: string } & Pick<Ending, 'reasonCode' | 'hopeless'>;
+
+export function withOwnWords(detail: string, unit: string, log: readonly string[]): string {
+  const words = ownWords(unit, log);
+  return words === undefined ? detail : `${detail}: ${words}`;
+}
+
+/**
+ * True if the unit is down, and systemd is not about to restart it (Restart=). systemd shows a service as failed for an
+ * instant before it restarts it, so ask systemd a second time before you report a fall.
+ */
+export function hasFallen(state: UnitState | undefined): boolean {
+  if (state === undefined || restartIsDue(state)) return false;
+  return state.activeState === 'failed' || (state.activeState === 'inactive' && state.job === undefined);
+}
+
+/**
+ * Describes why a unit went down. A retry counts as hopeless if pacemaker's exit status forbids a restart, or if
+ * somebody else has stopped the unit.
+ */
+export function describeFall(unit: UnitDetails): Failure {
+  const { code, fact } = whyServiceDown(unit);
+  const end = code === 'unit-down' ? 'went down without an error' : fact;
+  const lived = unit.activeExitAt - unit.activeEnterAt;
+  const detail = lived > 0 ? `it was up for ${formatDuration(lived)}, then it ${end}` : `it ${end}`;
+  if (code === 'ended-for-good') return { detail, reasonCode: code, hopeless: true };
+  return { detail, hopeless: unit.activeState === 'inactive' && unit.service?.result === 'success' };
+}
+
+/** Returns a function that says whether somebody has stopped the unit. Many programs end as `failed` even then. */
+export function watchForStop(unit: string, { unitStates }: RunContext, signal: AbortSignal): () => boolean {
+  let before = unitStates.get(unit);
+  let history = noHistory;
+  const record = (state: UnitState): void => {
+    history = updateHistory(history, before, state);
+    before = state;
+  };
+  unitStates.onChange(unit, record, signal);
+  return () => history.wasStopped;
+}

@@ -1,0 +1,48 @@
+/**
+ * systemd stops a unit with StopWhenUnneeded= once the units that want it have lost their jobs. A prerequisite may wait
+ * for that unit, so a stand-in of the cluster wants it until the cluster starts or somebody stops it.
+ */
+import { corosync } from '../cluster/units.ts';
+import type { Ports } from '../ports.ts';
+import { isUp, SystemdError } from '../systemd/systemd.ts';
+import { askOnce, reach } from './behind-the-gate.ts';
+import { standInOf, startStandIn } from './stand-ins.ts';
+
+type NeededPorts = Pick<Ports, 'files' | 'systemd'>;
+
+const standIn = standInOf(corosync);
+const dropIns = `/run/systemd/system/${standIn}.d`;
+
+/** Returns the units that would stop if the `waiting` units lost their jobs. */
+export async function findNeededUnits(waiting: readonly string[], { systemd }: NeededPorts): Promise<string[]> {
+  const factsOf = askOnce(systemd);
+  // An active unit keeps its own dependencies needed.
+  const reached = await reach(waiting, factsOf, unit =>
+    isUp(unit) ? [] : [...unit.wants, ...unit.requires, ...unit.bindsTo],
+  );
+  const others = await Promise.all([...reached].filter(unit => !waiting.includes(unit)).map(factsOf));
+  return others.filter(({ stopWhenUnneeded }) => stopWhenUnneeded).map(({ id }) => id);
+}
+
+/** Starts none of the units. A full /run only lets systemd stop them. */
+export async function keepNeeded(units: readonly string[], { files, systemd }: NeededPorts): Promise<void> {
+  if (units.length === 0) return;
+  const { wants, loadState } = await systemd.unit(standIn);
+  if (loadState !== 'loaded') return;
+
+  const unwanted = units.filter(unit => !wants.includes(unit));
+  const write = (unit: string): Promise<void> =>
+    files.write(`${dropIns}/${unit}.conf`, `# Written by muster for this boot.\n[Unit]\nWants=${unit}\n`);
+  await Promise.allSettled(unwanted.map(write));
+  await startStandIn(corosync, systemd);
+  try {
+    if (unwanted.length > 0) await systemd.reload();
+  } catch (error) {
+    if (!(error instanceof SystemdError)) throw error;
+  }
+}
+
+/** Call this once the cluster runs, and so needs its units itself. */
+export async function releaseNeeded({ files, systemd }: NeededPorts): Promise<void> {
+  if ((await files.type(dropIns)) !== undefined) await systemd.stopAlone(standIn);
+}

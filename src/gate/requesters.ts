@@ -1,0 +1,47 @@
+/**
+ * Finds out who waits for an early request of the cluster. Parking cancels that request, and a service with
+ * `ExecStartPost=systemctl start pacemaker` would fail with it.
+ */
+import { clusterDaemons } from '../cluster/units.ts';
+import type { Files, Ports } from '../ports.ts';
+import { unitOfProcess } from '../systemd/process-unit.ts';
+import { isUp } from '../systemd/systemd.ts';
+import { completeUnitName } from '../systemd/unit-name.ts';
+import { askOnce, reach } from './behind-the-gate.ts';
+
+/** True if a cancelled request could fail a prerequisite. `awaited` are the units that the prerequisites name. */
+export async function isRequestOfPrerequisite(
+  awaited: ReadonlySet<string>,
+  { files, systemd }: Pick<Ports, 'files' | 'systemd'>,
+): Promise<boolean> {
+  const requesters = await findRequesters(files);
+  if (requesters.length === 0) return false;
+  // Such a service has work of its own, and the file may name only its port or its mount.
+  if ((await systemd.list(requesters)).some(({ subState }) => subState === 'start-post')) return true;
+
+  const ids = (await systemd.list([...awaited])).map(({ id }) => id);
+  const needed = await reach(ids, askOnce(systemd), unit => (isUp(unit) ? [] : [...unit.requires, ...unit.bindsTo]));
+  return requesters.some(unit => needed.has(unit));
+}
+
+/** Returns the units with a process that starts the cluster. systemd does not say who waits for a job. */
+async function findRequesters(files: Files): Promise<string[]> {
+  const pids = ((await files.list('/proc')) ?? []).filter(name => /^\d+$/.test(name));
+  // A process may end while muster reads its files.
+  const results = await Promise.allSettled(
+    pids.map(async pid => ((await startsCluster(pid, files)) ? unitOfProcess(pid, files) : undefined)),
+  );
+  return results.flatMap(result => (result.status === 'fulfilled' ? (result.value ?? []) : []));
+}
+
+/** crm and service run systemctl. pcs may leave that to pcsd. */
+async function startsCluster(pid: string, files: Files): Promise<boolean> {
+  // The name comes first, because reading the arguments of a process can block while it hangs on a disk.
+  const program = (await files.read(`/proc/${pid}/comm`))?.trim();
+  if (program !== 'systemctl' && program !== 'pcs') return false;
+
+  const words = ((await files.read(`/proc/${pid}/cmdline`)) ?? '').split('\0');
+  if (program === 'pcs') return words.includes('cluster') && words.includes('start');
+  const starts = words.some(word => /^(start|restart|reload-or-restart|--now)$/.test(word));
+  return starts && words.some(word => clusterDaemons.includes(completeUnitName(word)));
+}

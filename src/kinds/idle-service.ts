@@ -1,0 +1,67 @@
+/**
+ * Judges a service that is inactive although nothing is wrong with it. A socket starts such a service on demand, and
+ * its first client is often the cluster itself.
+ */
+import { shellQuote } from '../lib/shell.ts';
+import type { Files } from '../ports.ts';
+import { socketsOf, type UnitDetails, type UnitFacts } from '../systemd/systemd.ts';
+import { met, unmet, type Observation, type WaitingRun } from './condition.ts';
+import type { UnitContext, UnitObservation } from './unit-condition.ts';
+
+/** Returns undefined for a unit that is simply down. `run` is set if muster waits for the service. */
+export async function judgeIdleService(
+  service: UnitDetails,
+  context: UnitContext,
+  files: Files,
+  run: WaitingRun | undefined,
+): Promise<UnitObservation | undefined> {
+  if (!isIdle(service)) return undefined;
+  const sockets = socketsOf(service);
+  if (sockets.length > 0) {
+    if (run && context.wasStopped) await recordStop(service, files);
+    const wasStopped = context.wasStopped || (await isStopRecorded(service, files));
+    return { ...judgeOnDemand(service, { ...context, wasStopped }), dependsOn: sockets };
+  }
+
+  const { id, name, bindsTo } = service;
+  if (bindsTo.length === 0 || !hasRun(service) || !(await run?.isParked(id))) return undefined;
+  const remedy = `to keep it running during a wait, replace its BindsTo= with PartOf=: systemctl edit --full ${shellQuote(name)}`;
+  return met(`${name} has run. It is bound to the waiting cluster, and starts again with it`, remedy);
+}
+
+function judgeOnDemand(service: UnitDetails, { starters, wasStopped }: UnitContext): Observation {
+  const { name } = service;
+  const toStart = `to start it: systemctl start ${shellQuote(name)}`;
+  if (wasStopped) return unmet(`somebody has stopped ${name}`, toStart);
+
+  const sockets = socketsOf(service);
+  const listening = sockets.find(socket => starters.includes(socket));
+  if (listening === undefined) return unmet(`${name} is inactive, and ${sockets[0] ?? ''} does not listen`, toStart);
+  if (hasRun(service)) return met(`${name} has run, and ${listening} starts it again on demand`);
+  return unmet(`${name} runs on demand, and has not run yet`, 'a boot or muster up starts it once', 'awaits-client');
+}
+
+/** False if the service has failed, or if systemd has skipped its last start. */
+function isIdle({ loadState, activeState, service, conditionAt, conditionResult, assertResult }: UnitDetails): boolean {
+  if (loadState !== 'loaded' || activeState !== 'inactive' || service?.result !== 'success') return false;
+  return conditionAt === 0 || (conditionResult && assertResult);
+}
+
+/** True if the last start has made the service active, and `systemctl reset-failed` has hidden no failure since. */
+function hasRun({ activeExitAt, inactiveExitAt, inactiveEnterAt, stateChangeAt }: UnitFacts): boolean {
+  return activeExitAt > 0 && activeExitAt >= inactiveExitAt && stateChangeAt <= inactiveEnterAt;
+}
+
+/** systemd shows a stopped service like one that has exited. This file tells later attempts and `muster check`. */
+const stopRecord = ({ id }: UnitFacts): string => `/run/muster/stopped/${id}`;
+
+/** Without the record only this run knows of the stop, so a full /run does no harm. */
+async function recordStop(service: UnitFacts, files: Files): Promise<void> {
+  if (service.inactiveEnterAt === 0) return;
+  await Promise.allSettled([files.write(stopRecord(service), `${service.inactiveEnterAt}\n`)]);
+}
+
+async function isStopRecorded(service: UnitFacts, files: Files): Promise<boolean> {
+  const [record] = await Promise.allSettled([files.read(stopRecord(service))]);
+  return record.status === 'fulfilled' && record.value === `${service.inactiveEnterAt}\n`;
+}

@@ -1,0 +1,118 @@
+/**
+ * Watches a systemd unit for `unit:` and `mount:`. muster first judges the basic state that systemd reports, such as
+ * `active`. It fetches the unit's other properties over D-Bus only if that is not enough.
+ */
+import { askLastWords, logLeads } from '../cluster/logs.ts';
+import { ignoreAbort, untilAborted } from '../lib/async.ts';
+import type { Milliseconds } from '../lib/duration.ts';
+import type { Ports } from '../ports.ts';
+import { isDevice, isUp, restartIsDue, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
+import { askForReason, asUnknown, unknown, type Condition, type Observation, type Observer } from './condition.ts';
+import { noHistory, updateHistory, type UnitHistory } from './unit-history.ts';
+
+export interface UnitObservation extends Observation {
+  /** The time at which the result changes although the unit does not. */
+  readonly expiresAt?: Milliseconds;
+  /** Other units whose changes can change the result. */
+  readonly dependsOn?: readonly string[];
+}
+
+export interface UnitRules {
+  /**
+   * Decides from the unit's basic state, such as `active` or `failed`, whether the prerequisite is met. Returns
+   * undefined if `byDetails` must decide from further properties.
+   */
+  byState(state: UnitState, history: UnitHistory): Observation | Promise<UnitObservation> | undefined;
+  byDetails(details: UnitDetails, context: UnitContext): Observation | Promise<UnitObservation>;
+}
+
+export interface UnitContext extends UnitHistory {
+  /**
+   * The active units that can start the awaited unit later: a timer, path or socket unit, or a unit that names it in
+   * Upholds=.
+   */
+  readonly starters: readonly string[];
+  /**
+   * The dependencies that keep the unit from starting: device units that are missing, and systemd-fsck units that
+   * failed.
+   */
+  readonly lacking: readonly UnitState[];
+}
+
+export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Condition {
+  const { systemd, clock } = ports;
+  const silent = asUnknown(`${unit}: systemd did not answer`);
+  const statesOf = async (names: string[]) => (names.length === 0 ? [] : await systemd.list(names));
+
+  async function explain(history: UnitHistory, signal: AbortSignal): Promise<UnitObservation> {
+    const details = await systemd.details(unit);
+    const seen = await rules.byState(details, history);
+    if (seen) return seen;
+
+    const { triggeredBy, upheldBy, requires, bindsTo } = details;
+    const [triggers, needed] = await Promise.all([
+      statesOf([...triggeredBy, ...upheldBy]),
+      statesOf([...new Set([...requires, ...bindsTo])].filter(name => /^systemd-fsck@|\.device$/.test(name))),
+    ]);
+    const starters = triggers.filter(({ activeState }) => activeState === 'active').map(({ id }) => id);
+    const lacking = needed.filter(state => (isDevice(state) ? !isUp(state) : state.activeState === 'failed'));
+    const observation = await rules.byDetails(details, { ...history, starters, lacking });
+
+    const hasFailed = observation.status !== 'met' && (details.activeState === 'failed' || restartIsDue(details));
+    const words = hasFailed ? await askLastWords(ports, details, signal) : undefined;
+    return words === undefined
+      ? observation
+      : { ...observation, reason: `${observation.reason}; ${logLeads.unit}${words}` };
+  }
+
+  async function checkOnce(signal: AbortSignal): Promise<Observation> {
+    const [state] = await systemd.list([unit]);
+    if (!state) return unknown(`${unit}: systemd did not tell its state`);
+    return toObservation(await (rules.byState(state, noHistory) ?? explain(noHistory, signal)));
+  }
+
+  function watch(report: Observer, signal: AbortSignal): void {
+    let latest: UnitState | undefined;
+    let history = noHistory;
+    let latestCheck = 0;
+    const watchedOthers = new Set<string>();
+
+    function publish(observation: UnitObservation): void {
+      const { expiresAt, dependsOn = [] } = observation;
+      report(toObservation(observation));
+      if (expiresAt !== undefined)
+        clock.sleep(Math.max(1, expiresAt - clock.now()), signal).then(check, ignoreAbort(signal));
+      for (const other of dependsOn.filter(name => !watchedOthers.has(name))) {
+        watchedOthers.add(other);
+        systemd.watch(other, check, signal);
+      }
+    }
+
+    function check(): void {
+      const thisCheck = (latestCheck += 1);
+      const byState = latest && rules.byState(latest, history);
+      if (byState && !(byState instanceof Promise)) return report(byState);
+
+      // muster retries the request for the unit's details if it fails. A new event comes when systemd is back after an
+      // outage, but not after a single lost D-Bus call.
+      const look = () => (byState ?? explain(history, signal)).catch(silent);
+      void askForReason({ look, report: publish, isCurrent: () => thisCheck === latestCheck }, clock, signal);
+    }
+
+    const changed = (state: UnitState): void => {
+      history = updateHistory(history, latest, state);
+      latest = state;
+      check();
+    };
+    systemd.watch(unit, changed, signal);
+  }
+
+  return { look: signal => untilAborted(checkOnce(signal).catch(silent), signal), watch };
+}
+
+function toObservation(seen: UnitObservation): Observation {
+  const observation = { ...seen };
+  delete observation.expiresAt;
+  delete observation.dependsOn;
+  return observation;
+}

@@ -1,0 +1,16 @@
+import { expect, test } from 'vitest';
+import { corosync } from '../../src/cluster/units.ts';
+import { findNeededUnits } from '../../src/gate/needed-units.ts';
+import { boot } from './support/boot.ts';
+
+test('finds the units with StopWhenUnneeded= that no active unit on the way keeps needed', async () => {
+  const { ports } = await boot({
+    daemons: { corosync: { wants: ['store.service', 'plain.service'] } },
+    units: [
+      { name: 'store.service', stopWhenUnneeded: true },
+      { name: 'plain.service', wants: ['below.service'] },
+      { name: 'below.service', stopWhenUnneeded: true },
+    ],
+  });
+  expect(await findNeededUnits([corosync], ports)).toEqual(['store.service']);
+});
