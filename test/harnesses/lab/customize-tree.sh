@@ -5,7 +5,7 @@ root=$1
 
 # Debian enables daemons as it installs them; a test says itself what shall be enabled.
 for unit in corosync pacemaker pcsd corosync-qdevice corosync-qnetd chrony logd ssh dbus-broker \
-  firewalld networking NetworkManager nftables redis-server; do
+  firewalld networking NetworkManager nftables redis-server libvirtd memcached nginx postgresql; do
   systemctl --quiet --root="$root" disable "$unit.service" 2>/dev/null || true
 done
 # The pcsd of Debian 11 does not pull in its Ruby part, which has to be enabled.

@@ -9,10 +9,10 @@ export const releases = ['bullseye', 'bookworm', 'bookworm-backports', 'trixie']
 export type Suite = (typeof releases)[number];
 
 /**
- * Only `npm run test:full` builds these two. `trixie-server` also has firewalls, network managers and a database. `forky` is
- * the next Debian, which changes daily.
+ * Only `npm run test:full` builds these three. `trixie-server` also has firewalls, network managers and a database, and
+ * `trixie-services` has services of every type. `forky` is the next Debian, which changes daily.
  */
-export type Tree = Suite | 'trixie-server' | 'forky';
+export type Tree = Suite | 'trixie-server' | 'trixie-services' | 'forky';
 
 const named = process.env['MUSTER_SUITES'];
 

@@ -2,7 +2,8 @@
 # Builds the Debian trees of the lab: tree.sh path SUITE prints where a tree belongs; tree.sh build SUITE... builds what is
 # missing. A tree's name carries the hash of this recipe, so that a changed recipe makes a new tree and a half-built one
 # is never used. SUITE is a release of Debian, or bookworm-backports: Debian 12 with the newer systemd of its backports.
-# trixie-server also has firewalls, network managers and a database, all disabled. forky has the coreutils in Rust.
+# trixie-server also has firewalls, network managers and a database, all disabled. trixie-services has services of every
+# type, and cron. forky has the coreutils in Rust.
 #
 # Environment: MUSTER_LAB_CACHE    where the trees are kept (default /var/cache/muster-lab)
 #              MUSTER_LAB_MIRROR   a Debian mirror (default: the one in the host's own apt sources, else mmdebstrap's)
@@ -59,7 +60,7 @@ build_tree() { # SUITE
     options+=(--setup-hook="printf 'Package: src:systemd\nPin: release n=$suite\nPin-Priority: 500\n' >\"\$1/etc/apt/preferences.d/backports\"")
   fi
   packages=$(grep -v '^#' "$here/packages.txt" | paste -sd, -)
-  [[ $suite != *-server ]] || packages+=,$(grep -v '^#' "$here/server-packages.txt" | paste -sd, -)
+  [ ! -e "$here/${suite#*-}-packages.txt" ] || packages+=,$(grep -v '^#' "$here/${suite#*-}-packages.txt" | paste -sd, -)
   [ "$suite" != forky ] || packages+=,rust-coreutils
   while IFS= read -r option; do options+=("--aptopt=$option"); done < <(apt_options)
   # Its own mount and pid namespaces: a killed build leaves no mount in the half-built tree and no process behind.
