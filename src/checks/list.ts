@@ -49,10 +49,12 @@ import { checkPrograms, checkVersions } from './node/programs.ts';
 import { checkResourcesMayStart } from './node/resources.ts';
 import { fullDisk } from './node/space.ts';
 import type { Judged, Result } from './result.ts';
+import { checkOtherStarters } from './starters/findings.ts';
 
 /** A start has no tools, because it must not wait for programs or other nodes. */
 export interface Tools {
   readonly commands: Ports['commands'];
+  readonly clock: Ports['clock'];
   readonly signal: AbortSignal;
 }
 
@@ -136,6 +138,7 @@ export const checks: readonly Row[] = [
   { cost: 'light', advises: checkLiteralText, explains: true, subject: 'pipes, variables and placeholders' },
   { cost: 'light', advises: checkSkips, subject: 'what the daemons require' },
   { cost: 'dear', advises: checkClusterMounts, subject: 'mounts that need the cluster' },
+  { cost: 'dear', advises: checkOtherStarters, subject: 'scripts that start the cluster' },
   { cost: 'dear', advises: checkCorosyncLink, subject: 'a corosync that crmsh would not disable' },
   { cost: 'dear', advises: checkCommandOwners, subject: 'who can change the programs of commands' },
   { cost: 'dear', advises: checkRequiredTimeouts, subject: 'timeouts of required prerequisites' },

@@ -2,7 +2,9 @@
 import type { Finding, WarningCode } from '../messages/findings.ts';
 
 export type Effect =
-  | { readonly is: 'disabled' | 'unknown' }
+  | { readonly is: 'unknown' }
+  /** `summary` replaces the usual words if something that muster cannot see may start the cluster. */
+  | { readonly is: 'disabled'; readonly summary?: string }
   /** `summary` replaces the usual words if only the resources would stay down. */
   | { readonly is: 'stays-down'; readonly summary?: string }
   /** `waiter` is `muster` for a prerequisite of the file, and `corosync` for what the daemon itself needs. */

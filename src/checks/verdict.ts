@@ -38,8 +38,8 @@ function doubtIn(result: Result): Doubt[] {
 }
 
 function failureOf(effects: readonly Effect[], hasMuster: boolean): Verdict | undefined {
-  if (effects.some(({ is }) => is === 'disabled'))
-    return { outcome: 'disabled', summary: 'nothing would start the cluster' };
+  const disabled = effects.find(effect => effect.is === 'disabled');
+  if (disabled) return { outcome: 'disabled', summary: disabled.summary ?? 'nothing would start the cluster' };
 
   const summaries = effects.filter(effect => effect.is === 'stays-down').map(({ summary }) => summary);
   // Without muster nothing waits for a prerequisite, and corosync fails where it would have waited.

@@ -32,12 +32,41 @@ export async function readSections(paths: readonly string[], files: Pick<Files, 
   return (await Promise.all(paths.map(path => files.read(path)))).flatMap((text = '') => sectionsOf(text));
 }
 
+const assignment = /^([\w-]+)\s*=\s*(.*)$/;
+
+/** Drops comments and joins continued lines. The key of each result is the number of its first line. */
+function logicalLines(text: string): Map<number, string> {
+  const lines = new Map<number, string>();
+  let continued: number | undefined;
+  for (const [index, line] of text.split(/\r?\n/).entries()) {
+    if (/^[ \t]*[#;]/.test(line)) continue;
+    const first = continued ?? index + 1;
+    lines.set(first, (lines.get(first) ?? '') + line.replace(/\\$/, ' '));
+    continued = line.endsWith('\\') ? first : undefined;
+  }
+  return new Map([...lines].map(([number, line]) => [number, line.trim()]));
+}
+
+export interface PlacedSetting {
+  readonly file: string;
+  readonly line: number;
+  readonly key: string;
+  readonly value: string;
+}
+
+/** Returns the settings of all sections, each with its place. */
+export function placedSettings(file: string, text: string): PlacedSetting[] {
+  return [...logicalLines(text)].flatMap(([line, content]) => {
+    const [, key, value = ''] = assignment.exec(content) ?? [];
+    return key === undefined ? [] : [{ file, line, key, value }];
+  });
+}
+
 export function sectionsOf(text: string): Section[] {
   const sections: Section[] = [];
-  const joined = text.replaceAll(/^[ \t]*[#;].*\r?\n/gm, '').replaceAll(/\\\r?\n/g, ' ');
-  for (const line of joined.split('\n').map(each => each.trim())) {
+  for (const line of logicalLines(text).values()) {
     const name = /^\[([\w-]+)\]$/.exec(line)?.[1];
-    const [, key, value = ''] = /^([\w-]+)\s*=\s*(.*)$/.exec(line) ?? [];
+    const [, key, value = ''] = assignment.exec(line) ?? [];
     if (name !== undefined) sections.push({ name, settings: [] });
     else if (key !== undefined) sections.at(-1)?.settings.push([key, value]);
   }

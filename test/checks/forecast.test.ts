@@ -43,9 +43,9 @@ it.each<[string, string, string, Setup]>([
     { ...crashed, units: { 'muster-guard.service': up } },
   ],
   [
-    'a disabled cluster',
+    'a disabled cluster that runs',
     'disabled',
-    'nothing would start the cluster',
+    'nothing that muster can see would start the cluster',
     {
       files: { '/etc/systemd/system/muster.service.d/50-enabled.conf': '' },
       units: { 'pacemaker.service': { unitFileState: 'disabled' } },

@@ -14,7 +14,8 @@ import { config, files, node, programs } from './support/node.ts';
 import { peerCases } from './support/peer-cases.ts';
 import { rareCases } from './support/rare-cases.ts';
 
-const tools = { commands: createVirtualCommands(createVirtualClock()), signal: new AbortController().signal };
+const clock = createVirtualClock();
+const tools = { clock, commands: createVirtualCommands(clock), signal: new AbortController().signal };
 
 const look = async ({ file = '', units = {}, files: changes = {}, commands = {} }: Omit<Case, 'when' | 'found'>) => {
   const systemd = fakeSystemd(node(units));

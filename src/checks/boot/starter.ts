@@ -11,6 +11,8 @@ import { startsAtBoot, whyUnusable } from '../../outlook/units.ts';
 import { isUp } from '../../systemd/systemd.ts';
 import { collect, type NodeFacts } from '../node-facts.ts';
 import { alarm, down, withoutMuster, withoutResource, type Effect, type Result } from '../result.ts';
+import { describeStarter } from '../starters/advice.ts';
+import { findOtherStarters } from '../starters/findings.ts';
 import type { BootNode } from './boot-node.ts';
 
 export async function checkStarter(node: BootNode): Promise<Result[]> {
@@ -23,15 +25,27 @@ export async function checkStarter(node: BootNode): Promise<Result[]> {
   const { unitFileState, loadState } = await node.unit(bootUnit);
   if (unitFileState === 'enabled' && loadState === 'loaded') {
     if (!(await isClusterDisabled(node.config, { files: node.files, systemd: node }))) return [];
-    return nobody('the cluster is disabled on this node', enableCluster(node.config.services));
+    return unlessScripted('the cluster is disabled on this node', enableCluster(node.config.services), node);
   }
   if (await startsAtBoot(node.lastDaemon, node)) return [withoutMuster];
-  return nobody(`neither ${bootUnit} nor ${node.lastDaemon} is enabled`, 'muster install');
+  return unlessScripted(`neither ${bootUnit} nor ${node.lastDaemon} is enabled`, 'muster install', node);
 }
 
-function nobody(message: string, command: string): Result[] {
+/** muster cannot tell whether a script reaches its line, so a start script leaves the verdict open. */
+async function unlessScripted(message: string, command: string, node: BootNode): Promise<Result[]> {
+  const found = await findOtherStarters(node, { clock: node.ports.clock, signal: node.signal });
+  const summary = 'a script or a timer may start the cluster without muster';
+  const doubts = found.starters.map(describeStarter);
+  if (found.triggeredUnits.has(node.lastDaemon)) doubts.push(`a timer or a path unit starts ${node.lastDaemon}`);
+  if (doubts.length > 0) return [withoutMuster, ...doubts.map(doubt => ({ doubt, summary }))];
+
+  if (found.unexplained === undefined && found.failures.length === 0) return nobody(message, command);
+  return nobody(message, command, { is: 'disabled', summary: 'nothing that muster can see would start the cluster' });
+}
+
+function nobody(message: string, command: string, nextBoot: Effect = { is: 'disabled' }): Result[] {
   const remedy = `to start it at boot: ${command}`;
-  return [{ code: 'not-at-boot', severity: 'note', message, remedy, nextBoot: { is: 'disabled' } }];
+  return [{ code: 'not-at-boot', severity: 'note', message, remedy, nextBoot }];
 }
 
 /** Returns the services without which the cluster stays down. */

@@ -153,7 +153,7 @@ async function checkMuster(node: NodeFacts): Promise<Finding[]> {
 
   if (unitFileState !== 'enabled') {
     const state = loadState === 'not-found' ? 'not installed' : 'not enabled';
-    const message = `${bootUnit} is ${state}, so nothing starts the cluster at boot`;
+    const message = `${bootUnit} is ${state}, so ${isOfEarlierMuster ? 'nothing starts' : 'muster does not start'} the cluster at boot`;
     const remedy = 'to start it at boot: muster install';
     if (isOfEarlierMuster) return finding('error', `${message}, although its daemons are enabled`, remedy);
     return finding('note', message, remedy);
@@ -169,7 +169,7 @@ async function checkMuster(node: NodeFacts): Promise<Finding[]> {
   }
 
   if (await isClusterDisabled(node.config, { files: node.files, systemd: node })) {
-    const message = 'the cluster is disabled on this node, so nothing starts it at boot';
+    const message = 'the cluster is disabled on this node, so muster does not start it at boot';
     return finding('note', message, `to start it at boot: ${enableCluster(node.config.services)}`);
   }
 

@@ -65,6 +65,7 @@ export function node({ system: changed, console, tree, own, ...options }: NodeOp
   const { files, commands, clock, links } = world.host;
   if (file !== undefined) files.put(configFile, { text: file });
   files.put('/srv/ready');
+  files.put('/proc/sys/kernel/random/boot_id', { text: bootId });
   for (const program of ['crm_mon', 'corosync', 'corosync-quorumtool', 'ip']) files.put(`/usr/sbin/${program}`);
   links.set('eth0', { up: true, carrier: true, addresses: ['10.77.0.11'] });
   commands.answer(['corosync', '-t'], { exitCode: 0 });

@@ -1,0 +1,80 @@
+/** Says where a start script starts the daemons, how to switch that off, and how to switch it on again. */
+import { shellLine, shellQuote } from '../../lib/shell.ts';
+import { printable, quote } from '../../lib/terminal-text.ts';
+import { joinNames, mostNamed } from '../../lib/text.ts';
+import { ownerOfTable } from './cron.ts';
+import type { Starter } from './search.ts';
+import type { Action, Place } from './trace.ts';
+
+interface Edit {
+  readonly place: Place;
+  /** True if the same command also starts units that are not of the cluster. */
+  readonly isShared: boolean;
+  /** The outermost call in the same file, such as the line of a unit. */
+  readonly within: Place | undefined;
+}
+
+const unique = (texts: readonly string[]): string[] => [...new Set(texts)];
+const startsOf = ({ actions }: Starter): Action[] => actions.filter(({ daemon }) => daemon);
+
+/** A semicolon in a file's name must not begin another step of the remedy. */
+function describePlaces(places: readonly Place[]): string {
+  return joinNames(
+    unique(places.map(({ file, line }) => `${printable(file).replaceAll(/[;:] /g, '? ')}:${line}`)),
+    mostNamed,
+  );
+}
+
+export function describeStarter(starter: Starter): string {
+  const starts = startsOf(starter);
+  const daemons = joinNames(unique(starts.flatMap(({ daemon }) => daemon ?? [])));
+  return `${printable(starter.name)} starts ${daemons} at ${describePlaces(starts.flatMap(({ stack }) => stack.slice(-1)))}`;
+}
+
+/** Never advises `disable --now`, because the ExecStop= of such a unit may stop the cluster. */
+export function toSwitchOff(starter: Starter): string {
+  if (starter.toDisable.length > 0)
+    return `switch it off, but do not stop it: systemctl disable ${shellLine(starter.toDisable)}`;
+
+  const edits = editsOf(starter);
+  const steps = [...Map.groupBy(edits, instructionFor)].map(
+    ([instruction, alike]) =>
+      `${instruction} ${describePlaces(alike.map(({ place }) => place))}${commandFor(alike[0])}`,
+  );
+  if (edits.some(({ within }) => within?.syntax === 'unit')) steps.push('reload the units: systemctl daemon-reload');
+  if (edits.some(({ place }) => ['shell', 'python'].includes(place.syntax)))
+    steps.push('if later commands there need the cluster, move them to a unit with After=pacemaker.service');
+  return steps.join('; ');
+}
+
+export function toSwitchOn(starter: Starter): string {
+  if (starter.toDisable.length > 0)
+    return `switch your start script on again: systemctl enable ${shellLine(starter.toDisable)}`;
+  return `switch your start script on again at ${describePlaces(editsOf(starter).map(({ place }) => place))}`;
+}
+
+/** Finds for each start the outermost call that does no other work. One edit there also ends the script's own waiting. */
+function editsOf(starter: Starter): Edit[] {
+  const working = new Set(starter.actions.flatMap(({ daemon, stack }) => (daemon ? [] : stack)));
+  return startsOf(starter).flatMap(({ stack }) => {
+    const candidates = stack.filter(call => call.word !== '' && !working.has(call));
+    const keepsScript = starter.mustKeepRunning && stack[0]?.word === 'ExecStart';
+    const place = candidates.at(keepsScript ? -1 : 0) ?? stack.at(-1);
+    if (!place) return [];
+    return [{ place, isShared: working.has(place), within: stack.find(({ file }) => file === place.file) }];
+  });
+}
+
+/** A comment in place of a command would leave a loop, an `if` or a service empty, which is an error. `true` does not. */
+function instructionFor({ place: { syntax, word }, isShared }: Edit): string {
+  if (isShared || syntax === 'python') return 'keep a copy of the file, and remove only the start of the cluster at';
+  if (syntax === 'cron') return 'comment out the job at';
+  if (syntax === 'shell') return `put the word \`true\` before ${quote(word)} at`;
+  return word === 'ExecStart' ? 'put `/bin/true` before the command at' : `comment out the whole ${word}= at`;
+}
+
+/** cron notices a change to a user's table only through crontab. */
+function commandFor(edit: Edit | undefined): string {
+  const owner = ownerOfTable(edit?.place.file ?? '');
+  return owner === undefined ? '' : `, with \`crontab -e -u ${shellQuote(printable(owner))}\``;
+}

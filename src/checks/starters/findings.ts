@@ -1,0 +1,84 @@
+/** Reports the start scripts of a node, and daemons that run although muster finds nothing that starts them. */
+import { enableCluster, forThisNode } from '../../cluster/remedies.ts';
+import { lastOfTheCluster } from '../../cluster/units.ts';
+import { isClusterDisabled } from '../../gate/enabled.ts';
+import { bootUnit } from '../../gate/units.ts';
+import { printable } from '../../lib/terminal-text.ts';
+import { clauses, shortList } from '../../lib/text.ts';
+import type { Finding } from '../../messages/findings.ts';
+import { readBoots } from '../../report/history.ts';
+import { isUp } from '../../systemd/systemd.ts';
+import type { NodeFacts } from '../node-facts.ts';
+import { describeStarter, toSwitchOff } from './advice.ts';
+import type { Limits } from './reader.ts';
+import { searchStarters, type Search } from './search.ts';
+
+export interface OtherStarters extends Search {
+  /** A disabled daemon that runs, although neither muster nor anything that it found has started it. */
+  readonly unexplained: string | undefined;
+}
+
+export async function findOtherStarters(node: NodeFacts, limits: Limits): Promise<OtherStarters> {
+  const daemon = lastOfTheCluster(node.services);
+  // With a file that lists no daemon, it is right that something else starts them.
+  if (daemon === undefined)
+    return { starters: [], bootUnits: new Set(), triggeredUnits: new Set(), failures: [], unexplained: undefined };
+
+  const [search, facts] = await Promise.all([searchStarters(node, limits), node.unit(daemon)]);
+  const runsDisabled = facts.unitFileState === 'disabled' && isUp(facts);
+  const isFound = search.starters.length > 0 || search.bootUnits.has(daemon);
+  if (!runsDisabled || isFound || (await wasStartedByMuster(daemon, node)))
+    return { ...search, unexplained: undefined };
+  return { ...search, unexplained: daemon };
+}
+
+async function wasStartedByMuster(daemon: string, { files }: NodeFacts): Promise<boolean> {
+  const bootId = (await files.read('/proc/sys/kernel/random/boot_id'))?.trim();
+  // Monitoring asks this each minute, so muster reads only the record of this boot.
+  const ofThisBoot = { ...files, list: () => Promise.resolve([`${bootId ?? ''}.json`]) };
+  const boots = await readBoots({ files: ofThisBoot, folder: '/var/lib/muster/boots', notice: () => undefined });
+  return boots
+    .flatMap(({ runs }) => runs)
+    .flatMap(({ services }) => services)
+    .some(({ unit, foundActive, requestedMs }) => unit === daemon && !foundActive && requestedMs !== null);
+}
+
+/** A start passes no `limits`, and does not search. */
+export async function checkOtherStarters(node: NodeFacts, limits?: Limits): Promise<Finding[]> {
+  return limits ? describeOtherStarters(await findOtherStarters(node, limits), node) : [];
+}
+
+/** `node` may be newer than the search, so that the remedies fit the node after `muster install`. */
+export async function describeOtherStarters(found: OtherStarters, node: NodeFacts): Promise<Finding[]> {
+  const { starters, unexplained, failures } = found;
+  const takeOver = await toTakeOver(node);
+  const remedyOf = (last: string) =>
+    clauses('check that all it waits for is a prerequisite', takeOver, `only then ${last}`);
+
+  const findings = starters.map((starter): Finding => {
+    const message = `${describeStarter(starter)}. That can happen before the prerequisites are met`;
+    return { code: 'autostart', severity: 'warning', message, remedy: remedyOf(toSwitchOff(starter)) };
+  });
+
+  if (unexplained !== undefined) {
+    const message = `${unexplained} runs although it was disabled, so something else may start it at boot, without waiting for the prerequisites. muster found no such line in units, their scripts, rc.local or cron`;
+    const remedy = `unless you started it by hand, look for a script, another host or configuration management that does; ${remedyOf('switch it off')}`;
+    findings.push({ code: 'autostart', severity: 'note', message, remedy });
+  }
+
+  if (failures.length > 0) {
+    const message = `not checked: some files that may start the cluster (${printable(shortList(failures, 3))})`;
+    const remedy = 'see what this means: muster explain not-visible';
+    findings.push({ code: 'not-visible', severity: 'note', message, remedy });
+  }
+  return findings;
+}
+
+/** Returns the step without which the node would have nothing to start its cluster, once the script is off. */
+async function toTakeOver(node: NodeFacts): Promise<string | undefined> {
+  const { config, files } = node;
+  const commands: string[] = [];
+  if ((await node.unit(bootUnit)).unitFileState !== 'enabled') commands.push('muster install');
+  if (await isClusterDisabled(config, { files, systemd: node })) commands.push(enableCluster(config.services));
+  return commands.length > 0 ? forThisNode(`let muster start the cluster: ${commands.join('; ')}`, files) : undefined;
+}

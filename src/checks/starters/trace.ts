@@ -1,0 +1,289 @@
+/**
+ * Follows the commands of a unit, a script or a cron job into the functions and scripts that they call. It runs nothing,
+ * so it takes both branches of each `if`.
+ */
+import { basename, resolve } from 'node:path';
+import { clusterDaemons, pcsd, pcsdRuby, qdevice, sbds } from '../../cluster/units.ts';
+import { variables as variablesIn } from '../../systemd/environment-file.ts';
+import { readSavedUnit, settingsOf, unitsNamedBy, type SavedUnit, type UnitPaths } from './boot-units.ts';
+import { isPassive, unitsStartedBy, unwrap } from './commands.ts';
+import { partsIn, type CronJob } from './cron.ts';
+import { pythonAsShell } from './python.ts';
+import type { Reader } from './reader.ts';
+import { parseShell, splitWords, type Command, type Statement } from './shell-syntax.ts';
+import { assign, expandWords, isAssignment, substitutionsIn, unknown, type Scope } from './shell-words.ts';
+
+/** A command in a file. Each turn of a loop has the same object, so places compare by identity. */
+export interface Place {
+  readonly file: string;
+  readonly line: number;
+  readonly syntax: 'unit' | 'cron' | 'shell' | 'python';
+  /** The key of a unit's line, or the program of a shell command. Arguments stay out, because they may be secret. */
+  readonly word: string;
+}
+
+export interface Action {
+  /** The calls that lead to the command, and last the command itself. */
+  readonly stack: readonly Place[];
+  /** The daemon that the command starts, or undefined for any other work. */
+  readonly daemon: string | undefined;
+}
+
+export interface TraceSources {
+  readonly reader: Reader;
+  readonly unitPaths: UnitPaths;
+  readonly isOwnName: (name: string) => boolean;
+}
+
+interface Frame extends Scope, Pick<Place, 'file' | 'syntax'> {
+  readonly stack: readonly Place[];
+  readonly functions: Map<string, { readonly file: string; readonly body: readonly Statement[] }>;
+}
+
+/** A start script may start these beside the daemons. muster starts them too, or the daemons pull them in. */
+export const companions = [pcsd, pcsdRuby, qdevice, ...sbds];
+const usualPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+const initLibraries = /\/(lsb\/init-functions|init\.d\/functions|rc\.status|init\/vars\.sh|etc\/profile)$/;
+const passiveOutputs = /^\/dev\/(null|console|kmsg|tty|std|tcp)|\b(log|lock|out)\b/;
+const shells = /^(ba|da|k|z)?sh$/;
+const pythons = /^(platform-)?python[\d.]*$/;
+const limits = { depth: 12, steps: 5000, words: 200 };
+
+function newFrame(file: string, stack: readonly Place[], variables: Iterable<[string, string]> = []): Frame {
+  const environment = new Map([['PATH', usualPath], ['HOME', '/root'], ...variables]);
+  return { file, stack, syntax: 'shell', args: [file], variables: environment, functions: new Map() };
+}
+
+function pathIn({ variables }: Scope, ...parts: string[]): string {
+  return resolve('/', variables.get('PWD') ?? '', ...parts.map(part => part.replace(/^~(?=\/|$)/, '/root')));
+}
+
+/** Collects the actions of one thing that the boot runs. */
+export class Tracer {
+  readonly actions: Action[] = [];
+  readonly #sources: TraceSources;
+  readonly #places = new Map<Command, Place>();
+  #steps = 0;
+
+  constructor(sources: TraceSources) {
+    this.#sources = sources;
+  }
+
+  async traceUnit(unit: SavedUnit, stack: readonly Place[] = []): Promise<void> {
+    const environment = await this.#environmentOf(unit);
+    for (const { file, line, key, value } of settingsOf(unit, 'ExecStartPre', 'ExecStart', 'ExecStartPost')) {
+      const frame = newFrame(file, [...stack, { file, line, syntax: 'unit', word: key }], environment);
+      const text = value.replace(/^[-:+!]*(?:@[-:+!]*(\S+)\s+\S+)?/, '$1').replaceAll('$$', '$');
+      await this.#traceText(text, frame);
+    }
+  }
+
+  traceCronJob({ file, line, command, variables }: CronJob): Promise<void> {
+    const frame = newFrame(file, [{ file, line, syntax: 'cron', word: 'cron' }], [['PWD', '/root'], ...variables]);
+    return this.#traceText(command, frame);
+  }
+
+  traceInitScript(path: string): Promise<void> {
+    return this.#traceScript([path, 'start'], newFrame(path, []));
+  }
+
+  async #environmentOf(unit: SavedUnit): Promise<ReadonlyMap<string, string>> {
+    const words = settingsOf(unit, 'Environment').flatMap(({ value }) => splitWords(value));
+    const lines = expandWords(words, { variables: new Map(), args: [] });
+    for (const { value } of settingsOf(unit, 'WorkingDirectory')) lines.push(`PWD=${value.replace(/^-/, '')}`);
+    for (const { value } of settingsOf(unit, 'EnvironmentFile'))
+      lines.push((await this.#sources.reader.read(resolve('/', value.replace(/^-/, '')))) ?? '');
+    return variablesIn(lines.join('\n'));
+  }
+
+  #record({ stack }: Frame, daemon?: string): void {
+    this.actions.push({ stack, daemon });
+  }
+
+  #isExhausted({ stack }: Frame): boolean {
+    return ++this.#steps > limits.steps || stack.length > limits.depth || this.#sources.reader.isOverdue();
+  }
+
+  /** Follows commands that stand within the current one, as after `sh -c`. */
+  #traceText(text: string, frame: Frame): Promise<void> {
+    return this.#traceAll(parseShell(text, frame.stack.at(-1)?.line), frame);
+  }
+
+  async #traceAll(statements: readonly Statement[], frame: Frame): Promise<void> {
+    for (const statement of statements) {
+      // Whatever muster leaves unread may be work that the node needs.
+      if (this.#isExhausted(frame)) {
+        this.#record(frame);
+        return;
+      }
+      if (endsBlock(statement)) return;
+      await this.#traceStatement(statement, frame);
+    }
+  }
+
+  async #traceStatement(statement: Statement, frame: Frame): Promise<void> {
+    switch (statement.type) {
+      case 'command':
+        return this.#traceCommand(statement, frame);
+      case 'block':
+        return this.#traceAll(statement.body, frame);
+      case 'function':
+        frame.functions.set(statement.name, { file: frame.file, body: statement.body });
+        return;
+      case 'case':
+        for (const body of branchesTaken(statement, frame)) await this.#traceAll(body, frame);
+        return;
+      case 'for': {
+        const items = expandWords(statement.items.slice(0, limits.words), frame).slice(0, limits.words);
+        for (const item of items.length > 0 ? items : [unknown]) {
+          frame.variables.set(statement.name, item);
+          await this.#traceAll(statement.body, frame);
+        }
+      }
+    }
+  }
+
+  async #traceCommand(command: Command, caller: Frame): Promise<void> {
+    const words = command.words.slice(0, limits.words);
+    const isDeclaration = /^(export|local|readonly|declare|typeset)$/.test(words[0] ?? '');
+    const program = isDeclaration ? undefined : words.find(word => !isAssignment(word));
+    const rest = program === undefined ? [] : words.splice(words.indexOf(program));
+
+    const { file, syntax } = caller;
+    const place = this.#places.get(command) ?? { file, syntax, line: command.line, word: program ?? '' };
+    this.#places.set(command, place);
+    const frame = { ...caller, stack: [...caller.stack, place] };
+
+    // `true` before a command would not switch off its substitutions, so they do not count as called by it.
+    const around = { ...caller, stack: [...caller.stack, { ...place, word: '' }] };
+    for (const text of [...words, ...rest].flatMap(word => substitutionsIn(word))) await this.#traceText(text, around);
+    for (const word of words.filter(isAssignment)) assign(word, frame);
+    if (expandWords(command.outputs, frame).some(path => !passiveOutputs.test(path))) this.#record(caller);
+    await this.#traceCall(unwrap(expandWords(rest, frame).slice(0, limits.words)), frame);
+  }
+
+  async #traceCall(argv: readonly string[], frame: Frame): Promise<void> {
+    const [program = '', ...args] = argv;
+    const called = frame.functions.get(program);
+    if (called)
+      return this.#traceAll(called.body, { ...frame, file: called.file, args: [frame.args[0] ?? '', ...args] });
+
+    switch (basename(program)) {
+      case 'shift':
+        frame.args.splice(1, Number(args[0] ?? 1));
+        return;
+      case 'cd':
+        frame.variables.set('PWD', pathIn(frame, args.at(-1) ?? '~'));
+        return;
+      case 'eval':
+        return this.#traceText(args.join(' '), frame);
+      case '.':
+      case 'source':
+        return this.#traceSourced(pathIn(frame, args[0] ?? ''), frame);
+      case 'run-parts':
+        return this.#traceParts(pathIn(frame, args.at(-1) ?? ''), frame);
+      default:
+        return this.#traceProgram(argv, frame);
+    }
+  }
+
+  async #traceProgram(argv: readonly string[], frame: Frame): Promise<void> {
+    if (isPassive(argv)) return;
+    const units = unitsStartedBy(argv, this.#sources.isOwnName);
+    if (units.length > 0) return this.#traceStarts(units, frame);
+
+    const [program = '', ...args] = argv;
+    const name = basename(program);
+    // These tools are scripts too, and contain the commands for all their verbs.
+    if (['pcs', 'crm', 'service', 'invoke-rc.d'].includes(name)) {
+      this.#record(frame);
+      return;
+    }
+    if (![shells, pythons, /^(su|runuser)$/].some(names => names.test(name))) return this.#traceScript(argv, frame);
+
+    const option = args.findIndex(word => /^-[a-z]*c[a-z]*$/.test(word));
+    const operand = args.findIndex(word => !word.startsWith('-') && word !== 'pipefail');
+    const isInline = option >= 0 && (option < operand || ['su', 'runuser'].includes(name));
+    if (!isInline) return this.#traceScript(args.slice(operand), frame, name);
+    const [text = '', ...rest] = args.slice(option + 1);
+    return this.#traceText(pythons.test(name) ? pythonAsShell(text) : text, { ...frame, args: rest });
+  }
+
+  async #traceStarts(units: readonly string[], frame: Frame): Promise<void> {
+    const names = new Set(units);
+    for (const name of names) {
+      if (clusterDaemons.includes(name)) this.#record(frame, name);
+      if ([...clusterDaemons, ...companions].includes(name)) continue;
+
+      this.#record(frame);
+      const unit = await readSavedUnit(name, this.#sources.unitPaths, this.#sources.reader);
+      if (!unit) continue;
+      if (name.endsWith('.target')) for (const member of unitsNamedBy(unit)) names.add(member);
+      await this.traceUnit(unit, frame.stack);
+    }
+  }
+
+  async #traceParts(folder: string, frame: Frame): Promise<void> {
+    // Other scripts may come into the folder later, so its line must stay.
+    this.#record(frame);
+    for (const path of await partsIn(folder, this.#sources.reader)) await this.#traceScript([path], frame);
+  }
+
+  async #traceSourced(file: string, frame: Frame): Promise<void> {
+    if (initLibraries.test(file)) return;
+    const text = await this.#sources.reader.read(file);
+    if (text === undefined) this.#record(frame);
+    else await this.#traceFile(text, { ...frame, file });
+  }
+
+  async #traceScript([program = '', ...args]: readonly string[], caller: Frame, interpreter?: string): Promise<void> {
+    const file = interpreter === undefined ? await this.#findProgram(program, caller) : pathIn(caller, program);
+    const text = file && (await this.#sources.reader.read(file));
+    if (!file || !text) {
+      this.#record(caller);
+      return;
+    }
+
+    const language = interpreter ?? basename(unwrap(splitWords(/^#!(.{1,255})/.exec(text)?.[1] ?? 'sh'))[0] ?? '');
+    const frame = { ...newFrame(file, caller.stack, caller.variables), args: [file, ...args] };
+    if (pythons.test(language)) await this.#traceFile(pythonAsShell(text), { ...frame, syntax: 'python' });
+    else if (shells.test(language)) await this.#traceFile(text, frame);
+    else this.#record(caller);
+  }
+
+  /** Parsing counts towards the limit, because a script may call a long one many times. */
+  #traceFile(text: string, frame: Frame): Promise<void> {
+    this.#steps += text.length / 200;
+    return this.#traceAll(parseShell(text), frame);
+  }
+
+  async #findProgram(program: string, frame: Frame): Promise<string | undefined> {
+    if (!/^[^\ufffd\n:]{1,255}$/.test(program)) return undefined;
+    const folders = program.includes('/') ? [''] : (frame.variables.get('PATH') ?? '').split(':');
+    for (const folder of folders) {
+      const path = await this.#sources.reader.executable(pathIn(frame, folder, program));
+      if (path !== undefined) return path;
+    }
+    return undefined;
+  }
+}
+
+function endsBlock(statement: Statement): boolean {
+  if (statement.type !== 'command' || statement.isConditional) return false;
+  return ['exit', 'return'].includes(statement.words[0] ?? '');
+}
+
+/** Returns the branches up to the first that certainly matches. A pattern with wildcards may match. */
+function branchesTaken({ subject, branches }: Statement & { type: 'case' }, scope: Scope): (readonly Statement[])[] {
+  const valueOf = (word: string) => expandWords([word], scope).join(' ');
+  const value = valueOf(subject);
+  if (value.includes(unknown)) return branches.map(({ body }) => body);
+
+  const taken: (readonly Statement[])[] = [];
+  for (const { patterns, body } of branches) {
+    const texts = patterns.map(valueOf);
+    if (texts.includes(value)) return [...taken, body];
+    if (texts.some(text => /[*?[\ufffd]/.test(text))) taken.push(body);
+  }
+  return taken;
+}

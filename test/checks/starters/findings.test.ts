@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest';
+import { enabledMark } from '../../../src/gate/enabled.ts';
+import { nextBootOf } from '../../outlook/support/running-node.ts';
+import { enabledUnit, findingsOn, scriptUnit, start } from './support/site.ts';
+
+const withoutMuster = { 'muster.service': { unitFileState: 'disabled' } };
+const running = { 'pacemaker.service': { activeState: 'active' } } as const;
+const timer = enabledUnit('OnBootSec=9', 'pacemaker.timer');
+
+test('lets muster take over before the script goes', async () => {
+  const [before] = await findingsOn(scriptUnit(start), { units: withoutMuster });
+  expect(before?.remedy).toMatch(/: muster install; only then .*: systemctl disable old.service$/);
+  const [disabled] = await findingsOn({ ...scriptUnit(start), [enabledMark]: '' });
+  expect(disabled?.remedy).toContain(': systemctl enable pacemaker corosync; only then');
+});
+
+test('notes a disabled daemon that runs, unless it has found the reason', async () => {
+  expect(await findingsOn({}, { units: running })).toMatchObject([{ code: 'autostart', severity: 'note' }]);
+  expect(await findingsOn(scriptUnit(start), { units: running })).toMatchObject([{ severity: 'warning' }]);
+  expect(await findingsOn(timer, { units: running })).toEqual([]);
+});
+
+test('leaves the script alone if the file lists no daemon', async () => {
+  expect(await findingsOn(scriptUnit(start), { file: 'services: [web]' })).toEqual([]);
+});
+
+test.each([enabledUnit(`ExecStart=${start}`), timer])('the verdict stays open with %j', async files => {
+  expect(await nextBootOf({ files, units: withoutMuster })).toMatchObject({
+    outcome: 'unknown',
+    summary: 'a script or a timer may start the cluster without muster',
+  });
+});
