@@ -25,6 +25,7 @@ const files: readonly (readonly [path: string, what: string])[] = [
   ['/run/muster/state.json', 'the current run, or the last one of this boot'],
   ['/var/lib/muster/boots/', 'the runs of the last 50 boots, one file per boot'],
   ['/var/lib/muster/install.json', 'what `muster install` changed, for `muster uninstall`'],
+  ['/var/lib/muster/old-boot.json', 'how the node booted before muster, for `muster uninstall`'],
   ['/etc/systemd/system/muster.service', 'the boot unit; a package has its units in `/usr/lib/systemd/system`'],
   ['/etc/systemd/system/muster-guard.service', 'the unit that notices crashes, for the rejoin guard'],
   ['/etc/systemd/system/muster-gate.service', 'holds the enabled daemons back until muster starts them'],

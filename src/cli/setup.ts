@@ -6,14 +6,18 @@ import { printDiagnostics } from '../config/print-diagnostic.ts';
 import { readConfig } from '../config/read-config.ts';
 import { diskLimit, loadOrExplain } from '../control/load.ts';
 import { tryLock } from '../control/take-lock.ts';
+import { isClusterDisabled } from '../gate/enabled.ts';
 import { timedOut } from '../lib/async.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { messageOf } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
 import { exitStatus } from '../messages/exit-status.ts';
+import type { Finding } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import { isAlarming, type NextBoot } from '../outlook/next-boot.ts';
+import { Page } from '../report/text/layout.ts';
 import { renderNextBoot, warningAfterInstall } from '../report/text/next-boot.ts';
+import { addFindings } from '../report/text/report.ts';
 import { hasDropIns, refreshDropIns } from '../setup/drop-ins.ts';
 import { example, manPages, schemas } from '../setup/embedded.ts';
 import { gather } from '../setup/init/evidence.ts';
@@ -24,8 +28,12 @@ import { migrate } from '../setup/migrate.ts';
 import type { InstallContext } from '../setup/steps.ts';
 import { uninstall as putBack } from '../setup/uninstall.ts';
 import { noteGoodStart } from '../checks/boot/good-start.ts';
+import { look } from '../checks/node-facts.ts';
+import { toSwitchOn } from '../checks/starters/advice.ts';
+import { checkOtherStarters, describeOtherStarters, findOtherStarters } from '../checks/starters/findings.ts';
 import { askNextBoot } from '../status/next-boot.ts';
 import { load } from '../status/node-files.ts';
+import { SystemdError } from '../systemd/systemd.ts';
 import { ChangeLog, inPastTense } from './change-log.ts';
 import { misplaced, type Call } from './context.ts';
 
@@ -46,20 +54,32 @@ export async function init(
       const layout = await layoutOf(ports.files, call.system.program());
       const { text, taken, choice } = propose(await gather(ports, signal), layout.schema, { requireStorage });
       const sources = [{ file, text }];
-      const { diagnostics } = readConfig(sources);
+      const { config, diagnostics } = readConfig(sources);
       if (diagnostics) throw new UserError('init-invalid', { problems: printDiagnostics(diagnostics, sources) });
 
+      const findings = await checkStartersForInit(config, ports, signal);
       taken.forEach(call.say);
       signal.throwIfAborted();
-      call.print({ schema: 'muster.init/1', file, taken, text });
+      call.print({ schema: 'muster.init/1', file, taken, text, findings });
       if (!stdout) {
         await ports.files.write(file, text, 0o644).catch(throwInWords);
         call.say(`wrote ${file}; add what only you know; then: muster plan`);
       } else if (format === 'text') call.console.out(text);
       choice.forEach(call.say);
+      printFindings(call, findings);
       return exitStatus.success;
     }),
   );
+}
+
+/** `muster init` also works if systemd does not answer, and has said so already. */
+async function checkStartersForInit(config: Config, ports: Ports, signal: AbortSignal): Promise<Finding[]> {
+  try {
+    return await checkOtherStarters(look(config, ports, { signal }), { ...ports, signal });
+  } catch (error) {
+    if (error instanceof SystemdError) return [];
+    throw error;
+  }
 }
 
 /** True if muster.yaml exists and differs from the default file that the package or `muster install` puts there. */
@@ -83,26 +103,38 @@ export function install(call: InstallCall): Promise<number> {
 
   return changeInstallation(call, 'install', async (installing, ports) => {
     const config = await configToInstall(call);
-    await putInPlace(config, installing);
-    if (call.options.dryRun) return { exitCode: exitStatus.success };
+    const { signal } = new AbortController();
+    // Search first, because afterwards nothing shows that the daemons ran while they were disabled.
+    const others = await findOtherStarters(look(config, ports), { ...ports, signal });
+    await putInPlace(config, installing, others.starters.map(toSwitchOn));
+    const findings = await describeOtherStarters(others, look(config, ports));
+    if (call.options.dryRun) return { exitCode: exitStatus.success, findings };
 
     await keepFile(call);
     await noteGoodStart(config, ports);
-    const nextBoot = await askNextBoot(call, config, { ports, signal: new AbortController().signal, isThorough: true });
+    const nextBoot = await askNextBoot(call, config, { ports, signal, isThorough: true });
     // Succeed even if the node would not start after a reboot, because a system image is built without its storage.
-    return { exitCode: exitStatus.success, nextBoot };
+    return { exitCode: exitStatus.success, nextBoot, findings, isDisabled: await isClusterDisabled(config, ports) };
   });
 }
 
-function printNextBoot(call: Call, nextBoot: NextBoot): void {
-  if (call.options.quiet && !isAlarming(nextBoot)) return;
-  if (nextBoot.outcome === 'starts' || nextBoot.outcome === 'unknown')
+function printFindings(call: Call, findings: readonly Finding[] = []): void {
+  const shown = findings.filter(({ severity }) => !call.options.quiet || severity !== 'note');
+  if (shown.length === 0) return;
+  const page = new Page(call.errStyle);
+  addFindings(page, shown);
+  call.console.err(`\n${String(page)}`);
+}
+
+function printNextBoot(call: Call, { nextBoot, isDisabled }: Changed): void {
+  if (!nextBoot || (call.options.quiet && !isAlarming(nextBoot))) return;
+  if (!isDisabled && ['starts', 'unknown'].includes(nextBoot.outcome))
     call.say('from the next boot on, muster starts the cluster; after that boot, see: muster report');
   call.console.err(renderNextBoot(nextBoot, call.errStyle));
   call.console.err(warningAfterInstall(nextBoot));
 }
 
-/** Makes the cluster start at boot as it did before `muster install`. Starts and stops nothing. */
+/** Takes muster out of the boot, and leaves the cluster enabled. Starts and stops nothing. */
 export function uninstall(call: InstallCall): Promise<number> {
   return changeInstallation(call, 'uninstall', async installing => ({
     exitCode: (await putBack(installing)) ? exitStatus.success : exitStatus.failure,
@@ -171,6 +203,9 @@ async function keepFile(call: Call): Promise<void> {
 interface Changed {
   readonly exitCode: number;
   readonly nextBoot?: NextBoot | undefined;
+  readonly findings?: readonly Finding[];
+  /** True if the cluster is disabled, so that any start at boot is not muster's. */
+  readonly isDisabled?: boolean;
 }
 
 type Work = (installing: InstallContext, ports: Ports) => Promise<Changed>;
@@ -200,8 +235,15 @@ async function changeInstallation(call: InstallCall, verb: 'install' | 'uninstal
     // Print the summary of changes even after a failure, because the listed steps have been done.
     log.end();
     if (changed && dryRun) call.console.err('dry run: nothing was changed\n');
-    if (changed?.nextBoot) printNextBoot(call, changed.nextBoot);
-    call.print({ schema: `muster.${verb}/1`, dryRun, steps: log.lines, nextBoot: changed?.nextBoot });
+    if (changed) printNextBoot(call, changed);
+    printFindings(call, changed?.findings);
+    call.print({
+      schema: `muster.${verb}/1`,
+      dryRun,
+      steps: log.lines,
+      nextBoot: changed?.nextBoot,
+      findings: changed?.findings,
+    });
   }
 }
 

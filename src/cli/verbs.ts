@@ -226,7 +226,7 @@ export const verbs = [
   {
     name: 'uninstall',
     group: setUp,
-    description: 'Restore the autostart that install replaced. Starts and stops nothing.',
+    description: 'Take muster out of the boot. The cluster stays enabled. Stops nothing.',
     options: [dryRun],
     hidesFile: true,
     examples: { 'muster uninstall --dry-run': '', 'muster uninstall': '' },

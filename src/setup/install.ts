@@ -28,6 +28,7 @@ import { planStopOrderRemoval } from './earlier-versions.ts';
 import { example, units } from './embedded.ts';
 import { programFiles, unitFile, withUnrecorded } from './files.ts';
 import { byHand, configPath, layoutOf, packaged, recordPath, starterFile, type Layout } from './layout.ts';
+import { observeOldBoot, oldBootSteps } from './old-boot.ts';
 import {
   emptyRecord,
   InstallError,
@@ -49,9 +50,14 @@ const { unitFolder } = byHand;
 
 /**
  * Implements `muster install`, and changes nothing if muster is installed already. `config` is the node's muster.yaml,
- * or the example file if the node has none. Throws InstallError.
+ * or the example file if the node has none. `toSwitchOn` is the advice for its start scripts, which `muster uninstall`
+ * prints. Throws InstallError.
  */
-export async function install(config: Config, context: InstallContext): Promise<void> {
+export async function install(
+  config: Config,
+  context: InstallContext,
+  toSwitchOn: readonly string[] = [],
+): Promise<void> {
   const { files, systemd, say } = context;
   const node = look(config, context);
   await refuseDeadlock(node);
@@ -68,7 +74,8 @@ export async function install(config: Config, context: InstallContext): Promise<
   const record = { ...known, complete: true, units: [...disabled] };
 
   const unitFiles = unitFilesOnline(context);
-  const options = { record, dropIns: await dropInsOf(node), unitFiles, writesUnits: layout !== packaged };
+  const oldBoot = await observeOldBoot(node, record, toSwitchOn);
+  const options = { record, oldBoot, dropIns: await dropInsOf(node), unitFiles, writesUnits: layout !== packaged };
   const takeover = await planTakeover(config, options, context);
 
   const desired = layout === packaged ? [] : await programFiles(context);
@@ -106,7 +113,17 @@ export async function install(config: Config, context: InstallContext): Promise<
   const finishing = [reloadStep(context), { run: () => enforceStopOrder(config, context) }];
   const proof = { run: () => refuseLeftovers(config, context) };
   await runSteps(
-    [first, ...preparation, acceptance, ...takeover.steps, ...disabling, ...finishing, proof, end],
+    [
+      first,
+      ...oldBootSteps(oldBoot, files),
+      ...preparation,
+      acceptance,
+      ...takeover.steps,
+      ...disabling,
+      ...finishing,
+      proof,
+      end,
+    ],
     context,
   );
 }

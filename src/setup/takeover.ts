@@ -5,13 +5,14 @@
  */
 import { bootLink, enabledMark } from '../gate/enabled.ts';
 import { enableCluster, forThisNode } from '../cluster/remedies.ts';
-import { clusterDaemons, lastOfTheCluster, pacemaker, pcsd, qdevice } from '../cluster/units.ts';
+import { clusterDaemons, corosync, lastOfTheCluster, pacemaker, pcsd, qdevice } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';
 import { collect } from '../checks/node-facts.ts';
 import { dropInSteps, type DropIn } from './drop-ins.ts';
 import { keepsEarlierSandbox, onlyStartsDaemon, planUndoing } from './earlier-versions.ts';
 import { enabledMarkFile, nodeFiles, unitsToEnable, withoutNamespace } from './files.ts';
+import type { OldBoot } from './old-boot.ts';
 import { planFile, fileSteps, type FileChange, type InstallRecord, type OfflineContext, type Step } from './steps.ts';
 import { unitStep, type UnitFiles } from './unit-files.ts';
 
@@ -29,6 +30,8 @@ export interface Takeover {
 
 export interface TakeoverOptions {
   readonly record: InstallRecord;
+  /** Only a first installation knows this. */
+  readonly oldBoot?: OldBoot | undefined;
   readonly dropIns: readonly DropIn[];
   readonly unitFiles: UnitFiles;
   /**
@@ -71,7 +74,7 @@ export async function planTakeover(
   const { removals, relinking, unlinking } = await planUndoing(record, unitFiles, context);
 
   const keptDisabled = await collect(record.units, async unit => ((await onlyStartsDaemon(unit, files)) ? [unit] : []));
-  const services = isFirst ? await servicesToEnable(config, unitFiles) : [];
+  const services = isFirst ? await servicesToEnable(config, options) : [];
   const wanted = unitsWanted(services, record, isFirst && isLastUsable).filter(unit => !keptDisabled.includes(unit));
   const disabled = await collect(wanted, async unit => ((await unitFiles.stateOf(unit)) === 'disabled' ? [unit] : []));
   const enable = (unit: string) =>
@@ -98,6 +101,7 @@ export async function planTakeover(
   const notes = await Promise.all(
     notesFor(config, isClusterDisabled, isLastMissing ? last : undefined).map(note => forThisNode(note, files)),
   );
+  notes.push(...(await notesOnDisabled(config, disabled, unitFiles)));
   // muster 0.1.0 disabled the cluster daemons. While pacemaker is missing or masked, install.json keeps listing them,
   // so that they are enabled later.
   const notYet = isLastMissing ? record.units.filter(isOfTheCluster) : [];
@@ -115,6 +119,27 @@ function notesFor({ services }: Config, isClusterDisabled: boolean, missingDaemo
       `${missingDaemon} is missing or masked, so muster starts the cluster even if it is disabled; once it is there: muster install`,
     );
   return notes;
+}
+
+/** Explains the services that stay disabled, while the units in `enabling` do not. */
+async function notesOnDisabled(
+  { services }: Config,
+  enabling: readonly string[],
+  unitFiles: UnitFiles,
+): Promise<string[]> {
+  const staysDisabled = async (unit: string) =>
+    !enabling.includes(unit) && (await unitFiles.stateOf(unit)) === 'disabled';
+  const notes: string[] = [];
+  if (enabling.includes(pacemaker) && (await staysDisabled(corosync)))
+    notes.push(`${corosync} still shows as disabled, which is right, because ${pacemaker} starts it at boot`);
+  if (mayPcsdStartFirst(services) && (await staysDisabled(pcsd)))
+    notes.push(`${pcsd} is disabled, so it is down while muster waits; to change that: systemctl enable pcsd`);
+  return notes;
+}
+
+/** An enabled pcsd starts at once, so it would not wait for what the file puts before it. */
+function mayPcsdStartFirst(services: Config['services']): boolean {
+  return services.some(({ unit, evenIfHeld, requires }) => unit === pcsd && evenIfHeld && requires.length === 0);
 }
 
 /**
@@ -137,10 +162,11 @@ function unitsWanted(services: readonly string[], record: InstallRecord, isFirst
 }
 
 /**
- * Returns the services that need a link of their own, which pcsd does not. A service that another one pulls in gets none,
+ * Returns the services that need a link of their own. A service that another one pulls in gets none,
  * because `crm cluster disable` would leave it enabled. The link of the last daemon says that the cluster is enabled.
+ * pcsd gets one only with a cluster that was disabled. Beside an enabled cluster, a disabled pcsd is somebody's choice.
  */
-async function servicesToEnable({ services }: Config, unitFiles: UnitFiles): Promise<string[]> {
+async function servicesToEnable({ services }: Config, { unitFiles, oldBoot }: TakeoverOptions): Promise<string[]> {
   const units = services.map(({ unit }) => unit).filter(unit => unit !== pcsd);
   const last = lastOfTheCluster(units);
   const kept = new Set<string>();
@@ -149,5 +175,6 @@ async function servicesToEnable({ services }: Config, unitFiles: UnitFiles): Pro
     if (unit === last || !(pulledIn.has(unit) || (await unitFiles.isPulledIn(unit)))) kept.add(unit);
     for (const other of await unitFiles.pulledInBy(unit)) pulledIn.add(other);
   }
-  return units.filter(unit => kept.has(unit));
+  const needsPcsd = oldBoot?.disabled.includes(last ?? '') === true && mayPcsdStartFirst(services);
+  return [...units.filter(unit => kept.has(unit)), ...(needsPcsd ? [pcsd] : [])];
 }

@@ -18,6 +18,7 @@ import { dropInSteps } from './drop-ins.ts';
 import { dependsOnPacemaker, planUndoing } from './earlier-versions.ts';
 import { unitsToEnable, withUnrecorded } from './files.ts';
 import { byHand, layoutOf, recordPath, replacedFolder } from './layout.ts';
+import { describeWayBack, oldBootPath } from './old-boot.ts';
 import type { InstallContext, InstallRecord, Step } from './steps.ts';
 import { emptyRecord, planRemoval, readRecord, reloadStep, runSteps, fileSteps } from './steps.ts';
 import { isOfTheCluster } from './takeover.ts';
@@ -54,6 +55,8 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
   const others = record.files.filter(file => !earlier.removals.some(({ path }) => path === file.path));
   const removals = await Promise.all(others.map(file => planRemoval(files, file)));
 
+  const wayBack = await describeWayBack(hasEnabledDaemons && linked.length === 0, context);
+
   const steps: Step[] = [
     { run: () => handBackParkedUnits(context) },
     ...fileSteps(earlier.removals),
@@ -76,13 +79,16 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
   for (const { path, kept } of [...earlier.removals, ...removals])
     if (kept) say(`${path} stays, because it was edited`);
   say('/etc/muster and the reports in /var/lib/muster stay');
-  if (context.dryRun) return true;
+  if (context.dryRun) {
+    for (const line of wayBack) say(line);
+    return true;
+  }
 
   // Check that the units are really enabled now. Enabling has no effect on a unit without an [Install] section that
   // somebody had linked by hand.
   const missing = (await factsOf(toEnable)).filter(({ unitFileState }) => unitFileState !== 'enabled');
   for (const { name } of missing) say(`${name} could not be enabled; see: systemctl status ${shellQuote(name)}`);
-  say(await whoStartsNow(context));
+  for (const line of [await whoStartsNow(context), ...wayBack]) say(line);
   return missing.length === 0;
 }
 
@@ -177,5 +183,6 @@ async function forget(record: InstallRecord, files: Files): Promise<void> {
   // Remove the folders that muster has created, but only those that are empty.
   for (const folder of [guardFolder, replacedFolder, byHand.folder, ...dropIns, '/etc/needrestart'])
     await files.removeFolder(folder);
+  await files.remove(oldBootPath);
   await files.remove(recordPath);
 }

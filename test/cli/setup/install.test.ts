@@ -174,7 +174,7 @@ test('plan prints text or one JSON document, and --fix writes the stop order bef
 
 test('one that fails half-way says what it has done by then, and how to go on', async () => {
   const { run, node } = commandLine();
-  node.killAfter(4);
+  node.killAfter(5);
   const { code, out, err } = await run('install');
   expect([code, out]).toEqual([1, 'wrote 3 files under /usr/local\n']);
   expect(err).toMatch(/^muster: install-unfinished: .*the steps above are done .*\n$/);

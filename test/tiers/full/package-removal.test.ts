@@ -141,3 +141,14 @@ describe.each(versionsWithoutGate)('the .deb on a node of %s that has not moved 
     await expectClusterAfterBoot();
   });
 });
+
+describe('the removal names the way back for a cluster that was disabled before muster', () => {
+  beforeAll(createNode);
+  afterAll(() => lab.down());
+
+  it.each(Object.entries({ intact: 'true', empty: damages.empty }))('with a program that is %s', async (_, damage) => {
+    await node.systemctl('disable', ...cluster);
+    await shell(`dpkg --install ${deb}; ${program} install; ${damage}`);
+    expect(await shell('dpkg --remove muster')).toContain('old boot: systemctl disable pacemaker.service pcsd.service');
+  });
+});

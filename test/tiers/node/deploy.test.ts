@@ -29,7 +29,7 @@ it('the tests boot what muster install makes', async () => {
   await Promise.all(lab.nodes.map(node => node.boot()));
   await installed.waitForBoot();
 
-  await installed.systemctl('enable', 'corosync');
+  await installed.systemctl('enable', 'corosync', 'pacemaker');
   const { exitCode, stderr } = await installed.installMuster();
   expect(exitCode, stderr).toBe(0);
   expect(await setUpOf(deployed)).toEqual(await setUpOf(installed));
