@@ -34,14 +34,18 @@ import { checkLiteralText } from './file/literal-text.ts';
 import { checkMisplacedFiles } from './file/misplaced-files.ts';
 import { checkComments, checkSavedText, checkStars } from './file/misread-text.ts';
 import { checkNeededByDaemons } from './file/needed-by-daemons.ts';
+import { checkOnDemand } from './file/on-demand.ts';
 import { checkStopAfterPacemaker, checkStopOrder, checkWrittenOrder } from './file/stop-order.ts';
 import * as units from './file/units.ts';
 import { checkUnlistedDaemons } from './file/unlisted-daemons.ts';
+import { checkUntestedListeners } from './file/untested-listeners.ts';
+import { checkWaitForAll } from './file/wait-for-all.ts';
 import type { NodeFacts } from './node-facts.ts';
 import { checkAutostart, checkCorosyncLink } from './node/autostart.ts';
 import { checkClusterMounts } from './node/cluster-mounts.ts';
 import { checkCommandOwners } from './node/command-owners.ts';
 import * as conf from './node/corosync-conf.ts';
+import { checkCrashLoops } from './node/crash-loops.ts';
 import { checkFencing, checkSbd, checkSbdQuorum } from './node/fencing.ts';
 import { checkGuard, checkGuardWatches } from './node/guard.ts';
 import { checkPeers } from './node/peers.ts';
@@ -143,6 +147,9 @@ export const checks: readonly Row[] = [
   { cost: 'dear', advises: checkCommandOwners, subject: 'who can change the programs of commands' },
   { cost: 'dear', advises: checkRequiredTimeouts, subject: 'timeouts of required prerequisites' },
   { cost: 'dear', advises: checkGuesses, subject: 'entries of an earlier muster init' },
+  { cost: 'dear', advises: withTools(checkOnDemand), subject: 'services that run on demand' },
+  { cost: 'dear', advises: withTools(checkUntestedListeners), subject: 'services that are active before they work' },
+  { cost: 'dear', advises: ifConfParses(checkWaitForAll), subject: 'whether the peers would wait for this node' },
   { cost: 'dear', advises: checkStopOrder, subject: 'the stop order' },
   { cost: 'dear', advises: checkWrittenOrder, subject: 'the stop order that is installed' },
   { cost: 'live', advises: ({ services, files }) => fullDisk(services, files), subject: 'free space' },
@@ -157,6 +164,7 @@ export const checks: readonly Row[] = [
   { cost: 'dear', predicts: checkFstab, subject: '/etc/fstab' },
   { cost: 'live', predicts: checkHold, subject: 'a hold' },
   { cost: 'live', predicts: checkPrerequisites, subject: 'the prerequisites' },
+  { cost: 'live', predicts: checkCrashLoops, subject: 'services that keep crashing' },
   { cost: 'dear', predicts: checkCommands, subject: 'the prerequisites with a command' },
   { cost: 'dear', predicts: checkCorosyncConfig, subject: 'corosync.conf and the ring address' },
   { cost: 'dear', predicts: checkTransaction, subject: 'the jobs of the boot' },

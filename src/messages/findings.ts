@@ -76,9 +76,13 @@ const note = (cause: string, remedy: string): Entry<'note'> => finding({ note: '
  */
 export const findings = {
   autostart: finding(
-    { error: '', warning: 'before `muster install` and for a unit that only pulls the cluster in' },
-    'systemd can start corosync or pacemaker before the prerequisites are met. Either muster is not in front of them, or a timer or a restarting service pulls them in. muster cannot tell such a start from that of an administrator.',
-    'Run `muster install`, which also disables a timer that only starts a daemon. In another unit, replace `Requires=` or `Wants=` of the daemon with `After=`.',
+    {
+      error: '',
+      warning: 'before `muster install`, for a start script, and for a unit that only pulls the cluster in',
+      note: 'if disabled daemons run for no known reason',
+    },
+    'Something can start corosync or pacemaker before the prerequisites are met. Either muster is not in front of them, or a script, a cron job, a timer or a restarting service starts them. muster cannot tell such a start from that of an administrator.',
+    'Run `muster install`, which also disables a timer that only starts a daemon. Then switch a script off as the finding says. In another unit, replace `Requires=` or `Wants=` of the daemon with `After=`.',
   ),
   circular: finding(
     { error: '', warning: 'if the prerequisite is optional, or a boot may still meet it' },
@@ -124,6 +128,22 @@ export const findings = {
   'iscsi-login': note(
     'A prerequisite waits for the login unit of open-iscsi. On Debian and Ubuntu, that unit tries a dead path for two minutes, even if the LUN is there through another one. On RHEL and SLES it stays active after a failed login, so nothing logs in again. Neither scans for a LUN that the array maps later.',
     'Replace the entry with `{ iscsi: any }`, and wait for the LUN with `device`.',
+  ),
+  'on-demand': note(
+    'A socket starts this service when a client connects, and that client is often the cluster. So muster starts the service once if it has not run and has no job. It stays met after it has exited by itself, as long as its socket listens.',
+    'Nothing. To wait only for the socket, name the socket unit in its place.',
+  ),
+  'listener-untested': note(
+    'A service of `Type=simple`, `exec` or `idle` is active as soon as its process runs. It may open its port or socket much later. No entry tests that, so the cluster may start before the service works.',
+    'Add the line in the finding. Keep the entry of the unit, so that systemd stops it after pacemaker.',
+  ),
+  'crash-loop': warning(
+    'systemd has restarted a required service at least three times, the last time within two minutes. After a crash, a prerequisite counts only once it has stayed up for 5 s, so the next boot may wait for it.',
+    'Read the journal of the service, and repair the cause. The warning ends after two minutes without a crash.',
+  ),
+  'cluster-waits': note(
+    'With `wait_for_all`, which `two_node` implies, a cluster has no quorum after a power cut until all nodes have started. So one node that waits for a required prerequisite keeps the healthy nodes from running resources.',
+    'If the node may join without an entry, give that entry `required: false` and a `timeout`. During such a wait, run `muster skip NAME` on the waiting node.',
   ),
   'job-given-up': warning(
     'resource-agents-deps.target waited for a unit that the file does not require. That unit was still starting at the deadline, or when it was skipped. muster started the cluster without it.',
@@ -172,7 +192,7 @@ export const findings = {
   ),
   'not-at-boot': finding(
     { note: '', warning: 'for the set-up of an earlier muster', error: 'if muster.service should run and cannot' },
-    'Nothing starts the cluster at boot. muster.service is not installed, not enabled or refused by systemd, or the cluster is disabled on this node. That is right for a node that you start by hand. On a node that an earlier muster has set up, nothing steps in if muster cannot run.',
+    'muster does not start the cluster at boot. muster.service is not installed, not enabled or refused by systemd, or the cluster is disabled on this node. That is right for a node that you start by hand. On a node that an earlier muster has set up, nothing steps in if muster cannot run.',
     'Run `muster install`. If the cluster is disabled: `systemctl enable pacemaker corosync`.',
   ),
   'not-published': warning(

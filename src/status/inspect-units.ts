@@ -5,6 +5,7 @@ import { askLastWords } from '../cluster/logs.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { surroundings } from '../config/load-config.ts';
+import { findCrashLoops } from '../checks/node/crash-loops.ts';
 import { examineRunningNode } from '../checks/run.ts';
 import { enabledButUnlisted } from '../gate/enabled.ts';
 import { formatDuration } from '../lib/duration.ts';
@@ -38,10 +39,11 @@ export async function inspectUnits(config: Config | undefined, inspection: Inspe
   const listed = config?.services.map(({ unit }) => unit) ?? (await installedDaemons(ports));
   const isWhole = isUser || [corosync, pacemaker].every(one => listed.includes(one));
   const units = isWhole ? listed : [...listed, ...(await enabledButUnlisted(listed, ports.systemd))];
-  const [bootUnit, fallback, lockspace, ...checks] = await Promise.all([
+  const [bootUnit, fallback, lockspace, crashLoops, ...checks] = await Promise.all([
     isUser ? undefined : inspectBootUnit(ports),
     isUser ? [] : inspectFallback(ports),
     isUser ? undefined : abandonedLockspace(ports.files),
+    config ? findCrashLoops(config, ports) : [],
     ...units.map(unit => inspectDaemon(unit, config, inspection)),
   ]);
 
@@ -61,7 +63,7 @@ export async function inspectUnits(config: Config | undefined, inspection: Inspe
     daemons: checks.map(({ daemon }) => daemon),
     finished: checks.filter(({ isFinished }) => isFinished).map(({ daemon }) => daemon.unit),
     cluster: mergeClusterFacts(checks),
-    obstacles: lockspace ? [lockspace] : [...obstacles, ...fallback],
+    obstacles: lockspace ? [lockspace] : [...obstacles, ...crashLoops, ...fallback],
   };
 }
 

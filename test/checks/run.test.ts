@@ -21,6 +21,7 @@ const look = async ({ file = '', units = {}, files: changes = {}, commands = {} 
   const systemd = fakeSystemd(node(units));
   const scripted = createVirtualCommands(createVirtualClock());
   sayVersions(scripted);
+  scripted.answer(['systemctl', 'list-sockets', '--no-legend', '--full'], {});
   for (const [argv, answer] of Object.entries(commands)) scripted.answer(argv.split(' '), answer);
   const ports = { systemd, files: files({ ...programs, ...changes }), commands: scripted };
   const found = await findingsByHand(lookAt(config(file), ports), { ...tools, commands: scripted });
@@ -44,7 +45,16 @@ function codesOfChecks(): string[] {
 
 test('every code has a case', () => {
   const seen = new Set(cases.flatMap(({ found }) => found.map(line => line.split(' ')[0])));
-  const ofOwnTests = ['risky-guess', 'file-ignored', 'needed-by-daemon', 'command-untrusted', 'corosync-enabled'];
+  const ofOwnTests = [
+    'risky-guess',
+    'file-ignored',
+    'needed-by-daemon',
+    'command-untrusted',
+    'corosync-enabled',
+    'on-demand',
+    'listener-untested',
+    'crash-loop',
+  ];
   expect(codesOfChecks().filter(code => !seen.has(code) && !ofOwnTests.includes(code))).toEqual([]);
 });
 

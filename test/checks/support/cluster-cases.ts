@@ -158,13 +158,13 @@ export const clusterCases: Case[] = [
     when: 'the peers wait for all',
     file: waits,
     files: { ...threeNodes, '/etc/corosync/corosync.conf': conf('  wait_for_all: 1\n') },
-    found: [],
+    found: ['cluster-waits note: wait_for_all … data'],
   },
   {
     when: 'two nodes wait for each other by themselves',
     file: waits,
     files: { ...threeNodes, '/etc/corosync/corosync.conf': conf('  two_node: 1\n', 2) },
-    found: [],
+    found: ['cluster-waits note: two_node … data'],
   },
   {
     when: 'two nodes that were told not to wait for each other',

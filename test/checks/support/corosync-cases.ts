@@ -86,7 +86,7 @@ export const corosyncCases: Case[] = [
     when: `nothing is wrong with a usual file of SLES 15: ${what}`,
     file: waits,
     files: withCib(conf),
-    found: [],
+    found: ['cluster-waits note'],
   })),
   {
     when: 'a file of SLES 15 with a quorum device',

@@ -1,0 +1,22 @@
+/** Says which services muster may start although the file has no `start: true` for them. */
+import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
+import type { Finding } from '../../messages/findings.ts';
+import { listSocketUnits } from '../../outlook/listeners.ts';
+import type { Commands } from '../../ports.ts';
+import { unitType } from '../../systemd/unit-name.ts';
+import type { NodeFacts } from '../node-facts.ts';
+
+export async function checkOnDemand(node: NodeFacts, commands: Commands, signal: AbortSignal): Promise<Finding[]> {
+  const entries = prerequisiteUnits(node.config);
+  const awaited = entries.filter(({ state, started }) => state === 'active' && !started).map(({ unit }) => unit);
+  const services = [...new Set(awaited)].filter(unit => unitType(unit) === 'service');
+  if (services.length === 0) return [];
+
+  const states = await node.states(entries.map(({ unit }) => unit));
+  const activated = new Set((await listSocketUnits(commands, signal)).flat());
+  const onDemand = services.filter(unit => activated.has(states.get(unit)?.id ?? unit));
+  return onDemand.map(unit => {
+    const message = `${unit} can run on demand. muster starts it once if nothing else does, and it stays met while its socket listens`;
+    return { code: 'on-demand', severity: 'note', message, remedy: 'nothing to do' };
+  });
+}

@@ -1,0 +1,131 @@
+/** Finds services that are active before they listen, and whose port or socket no entry of the file tests. */
+import { behindTheGate } from '../../config/behind-the-gate.ts';
+import { asName, nameOfUnit, uniqueNames } from '../../config/derived-name.ts';
+import { prerequisiteUnits, type PrerequisiteUnit } from '../../config/prerequisite-units.ts';
+import { serverOf } from '../../kinds/http.ts';
+import { readLinks } from '../../kinds/ip.ts';
+import { hostAndPort, readHostAndPort } from '../../kinds/network.ts';
+import { leavesOf, type ConditionSpec } from '../../kinds/spec.ts';
+import { writeDuration } from '../../lib/duration.ts';
+import { isLoopback } from '../../lib/ip-address.ts';
+import type { Finding } from '../../messages/findings.ts';
+import { isAddressOf, readListeners } from '../../outlook/listeners.ts';
+import type { Commands } from '../../ports.ts';
+import { unitOfProcess } from '../../systemd/process-unit.ts';
+import { collect, type NodeFacts } from '../node-facts.ts';
+
+type Server = { readonly host: string; readonly port: number };
+
+const typesWithoutReadiness = ['simple', 'exec', 'idle'];
+/** By default, the kernel picks a port from here on for a program that asks for any. */
+const firstRandomPort = 32_768;
+
+export async function checkUntestedListeners(
+  node: NodeFacts,
+  commands: Commands,
+  signal: AbortSignal,
+): Promise<Finding[]> {
+  const entries = prerequisiteUnits(node.config);
+  const states = await node.states(entries.map(({ unit }) => unit));
+  const running = entries.filter(
+    ({ unit, state, alternative }) => state === 'active' && !alternative && states.get(unit)?.subState === 'running',
+  );
+  const listeners = running.length === 0 ? [] : await readUnitListeners(node, commands, signal);
+
+  return collect(running, async entry => {
+    const addresses = listeners.filter(({ unit }) => unit === states.get(entry.unit)?.id).map(({ address }) => address);
+    if (addresses.length === 0 || hasCommandBehind(entry, node)) return [];
+    const { type = '' } = (await node.settings(entry.unit)) ?? {};
+    if (!typesWithoutReadiness.includes(type)) return [];
+
+    const tests = node.config.prerequisites.flatMap(({ spec }) => leavesOf(spec));
+    for (const test of tests) if (await testsAny(test, addresses, node, commands, signal)) return [];
+    return describeUntested(entry, type, addresses, node);
+  });
+}
+
+/** muster cannot tell what a command tests. One that the file ties to the unit counts as its test. */
+function hasCommandBehind({ prerequisite }: PrerequisiteUnit, { config }: NodeFacts): boolean {
+  const tied = config.prerequisites.filter(other => other === prerequisite || other.after.includes(prerequisite.name));
+  return tied.some(({ spec }) => leavesOf(spec).some(({ kind }) => kind === 'command'));
+}
+
+async function readUnitListeners(
+  { files }: NodeFacts,
+  commands: Commands,
+  signal: AbortSignal,
+): Promise<{ readonly address: string; readonly unit: string | undefined }[]> {
+  const listeners = await collect(['tcp', 'unix'] as const, family => readListeners(family, commands, signal));
+  // A socket of systemd, which is process 1, keeps its clients waiting until the service works.
+  const own = listeners.filter(({ isStream, pids }) => isStream && !pids.includes('1'));
+  return collect(own, async ({ address, pids: [pid] }) => {
+    // A service with a private /tmp or its own root listens on paths that muster cannot reach.
+    if (pid === undefined || (address.startsWith('/') && (await files.type(address)) !== 'socket')) return [];
+    return [{ address, unit: await unitOfProcess(pid, files) }];
+  });
+}
+
+async function testsAny(
+  { kind, settings }: ConditionSpec,
+  addresses: readonly string[],
+  node: NodeFacts,
+  commands: Commands,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (kind === 'unix') return addresses.some(address => isAddressOf({ path: settings.unix }, address));
+  if (kind === 'path') return addresses.some(address => isAddressOf({ path: settings.path }, address));
+  if (kind !== 'tcp' && kind !== 'http') return false;
+
+  const { host, port } = kind === 'tcp' ? settings.tcp : serverOf(settings);
+  if (!addresses.some(address => isAddressOf({ port }, address))) return false;
+  const resolved = await node.addressesOf(host);
+  if (host === 'localhost' || resolved.some(isLoopback)) return true;
+  const reading = await readLinks({ commands }, signal);
+  if ('problem' in reading) throw new Error(reading.problem);
+  return reading.links.some(link => link.addresses.some(({ local }) => resolved.includes(local)));
+}
+
+async function describeUntested(
+  { unit, prerequisite }: PrerequisiteUnit,
+  type: string,
+  addresses: readonly string[],
+  { config, saved }: NodeFacts,
+): Promise<Finding[]> {
+  const test = chooseTest(addresses);
+  if (test === undefined) return [];
+
+  const name = uniqueNames(config.prerequisites.map(entry => entry.name))(asName(`${nameOfUnit(unit)}-listens`));
+  const limit = { timeout: writeDuration(prerequisite.timeout ?? config.deadline), required: false };
+  const fields = { [test.kind]: test.address, ...(prerequisite.required ? {} : limit) };
+  const steps = [await Promise.resolve(`${name} ${JSON.stringify([fields, typeof saved])}`)]; // LINE
+  if (behindTheGate(config).has(prerequisite.name))
+    steps.push(`add ${name} to each \`requires\` that has ${prerequisite.name}`);
+  if (test.mayBeRandom) steps.unshift('make sure that this port is the same at each start');
+
+  const message = `${unit} has Type=${type}, so it is active before it works. It listens on ${test.address}, but no entry waits for that`;
+  return [{ code: 'listener-untested', severity: 'note', message, remedy: steps.join('; ') }];
+}
+
+/** Prefers the address that is most likely there at the next boot. The cluster itself may provide any but loopback. */
+function chooseTest(
+  addresses: readonly string[],
+): { kind: 'tcp' | 'unix'; address: string; mayBeRandom: boolean } | undefined {
+  const rank = ({ host }: Server): number => (isLoopback(host) ? Number(host.includes(':')) : 2);
+  const servers = addresses.flatMap(toServer).toSorted((a, b) => a.port - b.port || rank(a) - rank(b));
+  const [server] = servers;
+  const path = addresses.find(address => address.startsWith('/'));
+  const mayBeRandom = server === undefined || server.port >= firstRandomPort;
+  if (mayBeRandom && path !== undefined) return { kind: 'unix', address: path, mayBeRandom: false };
+  return server && { kind: 'tcp', address: hostAndPort(server), mayBeRandom };
+}
+
+/** Turns an address of ss, which may be a wildcard or name an interface, into one to connect to. */
+function toServer(address: string): Server[] {
+  const connectable = address
+    .replace(/^(\*|0\.0\.0\.0):/, '127.0.0.1:')
+    .replace(/^\[::\]:/, '[::1]:')
+    .replace(/^\[::ffff:([\d.]+)\]/, '$1')
+    .replace('%lo:', ':');
+  const server = readHostAndPort(connectable);
+  return server ? [server] : [];
+}
