@@ -27,6 +27,18 @@ export const sbds = ['sbd.service', 'sbd_remote.service'];
 /** Starting any of these units makes the node part of its cluster. */
 export const clusterDaemons = [corosync, pacemaker, pacemakerRemote];
 
+/** The services of the cluster software, which start with its daemons or are started by them. */
+export const clusterSoftware = [
+  ...clusterDaemons,
+  ...sbds,
+  qdevice,
+  pcsd,
+  pcsdRuby,
+  'corosync-notifyd.service',
+  'dlm.service',
+  'lvmlockd.service',
+];
+
 export type Services = readonly { readonly unit: string }[];
 
 /**

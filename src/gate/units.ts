@@ -48,8 +48,14 @@ export const ownStopNote = `${runFolder}/own-stop`;
 /** No stop of muster-waiting.target up to the time in this file, in systemd's microseconds, was an order. */
 export const noOrderNote = `${runFolder}/no-order`;
 
-/** True for the units that muster installs. */
-export const isOfMuster = (unit: string): boolean => /^muster[-.]/.test(unit);
+/** An upgrade may leave muster-starts.target of earlier versions loaded. units/muster-fallback has the same list. */
+const ownUnits: ReadonlySet<string> = new Set([
+  ...[bootUnit, gateUnit, fallbackUnit, unparkUnit, onceUnit, catchUpUnit, stopOrderUnit, 'muster-guard.service'],
+  ...[waitingTarget, requestedTarget, bootTarget, stopOrderTarget, 'muster-wanted.target', 'muster-starts.target'],
+]);
+
+/** True for the units that muster installs. A site may have others that begin with `muster-`. */
+export const isOfMuster = (unit: string): boolean => ownUnits.has(unit);
 
 /** Returns the path of the drop-in that muster writes for a unit from the prerequisites file. */
 export const generatedDropIn = (unit: string): string => `/etc/systemd/system/${unit}.d/60-muster.conf`;

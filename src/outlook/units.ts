@@ -1,5 +1,5 @@
 /** Predicts whether a boot starts a unit. */
-import { sbds } from '../cluster/units.ts';
+import { clusterSoftware, sbds } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { walk } from '../lib/graph.ts';
 import { shellQuote } from '../lib/shell.ts';
@@ -215,7 +215,7 @@ async function readStarts({ ports, signal }: RunningNode): Promise<Start[]> {
     const name = value('Id');
     // muster skips services that never started, its own, and corosync, pacemaker and pcsd. None of them can have made
     // something that the cluster waits for.
-    if (from === 0 || /^(muster|corosync|pacemaker|pcsd)\b/.test(name)) return [];
+    if (from === 0 || /^muster\b/.test(name) || clusterSoftware.includes(name)) return [];
     // A oneshot service may never become active, so its start then lasts until it has ended.
     return [{ name, from, until: active >= from ? active : Math.max(from, ended) }];
   });

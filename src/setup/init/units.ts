@@ -1,10 +1,10 @@
 /**
  * Proposes the units that the cluster needs: those that drop-ins name, those that resources use, and the time daemon.
  */
-import { generatedDropIn } from '../../gate/units.ts';
+import { generatedDropIn, isOfMuster } from '../../gate/units.ts';
 import { cibPath, type Resource } from '../../cluster/cib.ts';
 import { readFstab, type Mount } from '../../cluster/fstab.ts';
-import { timeDaemons } from '../../cluster/units.ts';
+import { clusterSoftware, timeDaemons } from '../../cluster/units.ts';
 import { isBelow } from '../../checks/cluster-provides.ts';
 import { isSleep } from '../../checks/file/delays.ts';
 import { completeUnitName, isUnitName, pathOfUnit, simplifyPath, unitType } from '../../systemd/unit-name.ts';
@@ -15,11 +15,8 @@ import { briefLimit, deviceProposal, limits, nameFrom, type Part, type Proposal 
 
 const starting = new Set(['Requires', 'Wants', 'BindsTo', 'Upholds', 'RequiresMountsFor', 'WantsMountsFor']);
 const ordering = new Set(['After', 'Requisite', 'PartOf', ...starting]);
-/**
- * Matches the units that `muster init` never proposes as prerequisites, because they belong to the cluster or muster
- * handles them itself.
- */
-const ofTheCluster = /^(corosync|corosync-qdevice|pacemaker|pcsd|sbd|dlm|lvmlockd|muster|dbus|resource-agents-deps)\b/;
+/** `muster init` never proposes these units, because they belong to the cluster or muster waits for them itself. */
+const neverProposed = [...clusterSoftware, 'dbus.service', 'dbus.socket', 'dbus-broker.service'];
 
 /**
  * Proposes a prerequisite for each unit that the administrator's drop-ins make the cluster daemons wait for, and points
@@ -87,7 +84,7 @@ function unitsOf(key: string, values: readonly string[], mounts: readonly Mount[
 }
 
 function isPrerequisite(name: string, evidence: NodeEvidence, mounts: readonly Mount[]): boolean {
-  if (!isUnitName(name) || ofTheCluster.test(name)) return false;
+  if (!isUnitName(name) || isOfMuster(name) || neverProposed.includes(name)) return false;
   const mount = mounts.find(({ unit }) => unit === name);
   if (mount) return leftOutTest(evidence)(mount) === undefined;
   if (unitType(name) === 'device') {

@@ -132,3 +132,11 @@ it('does not wait for a daemon of the cluster that a drop-in names', async () =>
   const files = { '/etc/systemd/system/pacemaker.service.d/site.conf': '[Unit]\nAfter=corosync.service\n' };
   expect(await written('', { enabled: ['corosync.service'], files })).toMatchObject(nothing);
 });
+
+it.each(['pacemaker-storage.service', 'muster-disks.service', 'sbd-disks.service'])(
+  'waits for %s, which only begins like a unit of the cluster',
+  async unit => {
+    const files = { '/etc/systemd/system/pacemaker.service.d/site.conf': `[Unit]\nWants=${unit}\nAfter=${unit}\n` };
+    expect((await written('', { enabled: [unit], files })).optional).toMatchObject([{ unit }]);
+  },
+);

@@ -1,7 +1,8 @@
 /** A gate that ends although nobody has opened it parks the jobs behind it. */
+import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { standInOf } from '../../../src/gate/stand-ins.ts';
-import { bootTarget, fallbackUnit, gateUnit, noOrderNote, waitingTarget } from '../../../src/gate/units.ts';
+import { bootTarget, fallbackUnit, gateUnit, isOfMuster, noOrderNote, waitingTarget } from '../../../src/gate/units.ts';
 import { corosync, pacemaker, qdevice } from '../../../src/cluster/units.ts';
 import type { Machine, Properties } from './support/machine.ts';
 import {
@@ -84,6 +85,19 @@ test('without a list, each unit that loses its job is listed, unless it has run 
     `${qdevice} needs enabled`,
   ]);
   expect(node.has(unparkMark)).toBe(true);
+});
+
+test('only the exact names of muster and sbd stay off the list', () => {
+  const node = waitingNode();
+  const ofTheSite = ['muster-metrics.service', 'sbd-disks.service'];
+  const own = readdirSync('units').filter(name => /^muster.*\./.test(name));
+  expect([...own, ...ofTheSite].filter(isOfMuster)).toEqual(own);
+
+  const lost = [...ofTheSite, ...own.filter(unit => ![gateUnit, 'muster-boot.target'].includes(unit))];
+  for (const unit of lost) node.set(unit, queued);
+  node.set(pacemaker, { RequiredBy: lost.join(' ') });
+  node.run('gate-ended');
+  expect(node.lines(listPath)).toEqual([...daemonLines, ...ofTheSite.map(unit => `${unit} needs enabled`)]);
 });
 
 test('a running service behind the gate is not stopped', () => {
