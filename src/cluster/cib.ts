@@ -79,12 +79,16 @@ export async function readCib(files: Pick<Files, 'read'>): Promise<Cib | undefin
 
 /**
  * A bundle is Pacemaker's way to run a service in containers. This represents the bundle as an ordinary resource with
- * the agent `ocf:heartbeat:docker` or `ocf:heartbeat:podman`.
+ * the agent `ocf:heartbeat:docker` or `ocf:heartbeat:podman`. Its parameters are the folders that it takes from the host.
  */
 function containersOf(bundle: Element): Resource[] {
   const agents = named(bundle.children, 'docker', 'podman').map(({ name }) => `ocf:heartbeat:${name}`);
   const isDisabled = isStopped(bundle) ?? false;
-  return agents.map(agent => ({ id: bundle.get('id'), agent, parameters: new Map(), isCloned: true, isDisabled }));
+  const mappings = named(elementsWithin(bundle), 'storage-mapping');
+  const parameters = new Map(
+    mappings.map(each => [each.get('id'), each.get('source-dir') || each.get('source-dir-root')]),
+  );
+  return agents.map(agent => ({ id: bundle.get('id'), agent, parameters, isCloned: true, isDisabled }));
 }
 
 /** True if the element's `target-role` is `Stopped`. Returns undefined if it sets no `target-role` itself. */

@@ -7,16 +7,15 @@ import { fstabOf } from '../../outlook/mounts.ts';
 import { askOwner } from '../../outlook/owners.ts';
 import { runsAtBoot } from '../../outlook/units.ts';
 import { simplifyPath } from '../../systemd/unit-name.ts';
-import { clusterProvides, isBelow, readDrbd } from '../cluster-provides.ts';
+import { isBelow } from '../cluster-provides.ts';
+import { providedOn } from '../cluster/needs/cluster-owned.ts';
 import { collect, type NodeFacts } from '../node-facts.ts';
 import { alarm, type Result } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
 
 /** Returns the resource that provides a device or a folder above the path. */
 export async function providerOf(path: string, node: NodeFacts): Promise<Resource | undefined> {
-  const provided = await node.once('provided', async () =>
-    clusterProvides(await node.cib(), await readDrbd(node.files)),
-  );
+  const provided = await providedOn(node);
   if (provided.every(({ paths }) => paths.length === 0)) return undefined;
   let target: string | undefined = path;
   for (let links = 0; target !== undefined && links < 8; links++) {

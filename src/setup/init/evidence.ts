@@ -9,7 +9,10 @@ import { resolvedAddresses } from '../../cluster/host-names.ts';
 import { automaticTargets, type IscsiTarget } from '../../cluster/iscsi.ts';
 import { pacemaker } from '../../cluster/units.ts';
 import { clusterProvides, drbdFolder, type Provided } from '../../checks/cluster-provides.ts';
-import { collect } from '../../checks/node-facts.ts';
+import { findNeeds } from '../../checks/cluster/needs/find-needs.ts';
+import type { Need } from '../../checks/cluster/needs/need.ts';
+import { collect, look } from '../../checks/node-facts.ts';
+import { readConfig } from '../../config/read-config.ts';
 import { readLinks, type LinkAddress } from '../../kinds/ip.ts';
 import { asMeant, misreading } from '../../lib/saved-text.ts';
 import { messageOf, shortList } from '../../lib/text.ts';
@@ -30,6 +33,7 @@ export interface NodeEvidence {
   readonly hosts: string;
   readonly cib: Cib | undefined;
   readonly provided: readonly Provided[];
+  readonly needs: readonly Need[];
   readonly fstab: string;
   /** The texts of DRBD's resource files. */
   readonly drbd: readonly string[];
@@ -78,7 +82,7 @@ const withDropIns = ['corosync.service', 'pacemaker.service', 'pcsd.service', 'r
 const dropInRoots = ['/etc/systemd/system', '/usr/local/lib/systemd/system'];
 
 interface EvidencePorts extends Pick<Ports, 'files' | 'commands'> {
-  readonly systemd: Pick<Ports['systemd'], 'unitFiles' | 'list'>;
+  readonly systemd: Pick<Ports['systemd'], 'unitFiles' | 'list' | 'unit' | 'details' | 'settings' | 'order'>;
   readonly network: Pick<Ports['network'], 'resolve'>;
 }
 
@@ -132,10 +136,11 @@ export async function gather(ports: EvidencePorts, signal: AbortSignal): Promise
   };
 
   const resources = found.cib?.resources ?? [];
-  const [resolved, physicalVolumes = new Map(), missingDevices] = await Promise.all([
+  const [resolved, physicalVolumes = new Map(), missingDevices, needs] = await Promise.all([
     resolveServers(found, ports, signal),
     attempt('the disks of the volume groups', physicalVolumesOf(resources, ports, signal)),
     missingDevicesOf(resources, ports),
+    attempt('what the resources need', needsOf(resources, ports, signal)).then((seen = []) => seen),
   ]);
   const unresolved = [...resolved].flatMap(([name, addresses]) => (addresses.length === 0 ? name : []));
   if (unresolved.length > 0)
@@ -144,7 +149,14 @@ export async function gather(ports: EvidencePorts, signal: AbortSignal): Promise
     );
 
   const provided = clusterProvides(found.cib, found.drbd);
-  return { ...found, provided, resolved, physicalVolumes, missingDevices, unseen, misread };
+  return { ...found, provided, needs, resolved, physicalVolumes, missingDevices, unseen, misread };
+}
+
+async function needsOf(resources: readonly Resource[], ports: EvidencePorts, signal: AbortSignal): Promise<Need[]> {
+  if (resources.length === 0) return [];
+  // The node has no file yet, and the search reads nothing from it.
+  const { config } = readConfig([{ file: 'muster.yaml', text: 'version: 1' }]);
+  return config ? findNeeds(look(config, ports, { signal, network: ports.network }), ports.systemd) : [];
 }
 
 async function resolveServers(

@@ -1,9 +1,8 @@
 /** Proposes prerequisites for the mounts of /etc/fstab that the cluster may need. */
 import { fstabPath, isAutomount, isNoauto, readFstab, serversOf, type Mount } from '../../cluster/fstab.ts';
-import { isBelow, type Provided } from '../../checks/cluster-provides.ts';
+import { whyOfCluster } from '../../checks/cluster/needs/cluster-owned.ts';
 import { shortList } from '../../lib/text.ts';
 import type { NodeEvidence } from './evidence.ts';
-import { clusterHostTest, servedByCluster, servesThatType } from './own-servers.ts';
 import { keyOf, limits, nameFrom, serverProposal, type Part, type Proposal } from './proposal.ts';
 import { leftOutRemarks } from './shorten.ts';
 
@@ -22,9 +21,8 @@ const virtual = new Set(['swap', 'tmpfs', 'proc', 'sysfs', 'devpts', 'devtmpfs',
 const onAccess = 'systemd mounts it at the first access';
 
 export function fstabPart(evidence: NodeEvidence): Part {
-  const reasonToLeaveOut = leftOutTest(evidence);
   const mounts = readFstab(evidence.fstab).filter(one => one.unit && !virtual.has(one.type) && !isThereBefore(one));
-  const checked = mounts.map(mount => ({ mount, because: reasonToLeaveOut(mount) }));
+  const checked = mounts.map(mount => ({ mount, because: whyLeftOut(mount, evidence) }));
   const wanted = checked.filter(({ because }) => because === undefined).map(({ mount }) => mount);
   const automounts = checked.filter(({ because }) => because === onAccess).map(({ mount }) => mount);
   const fromServers = automounts.filter(mount => serversOf(mount).length > 0);
@@ -40,32 +38,18 @@ export function fstabPart(evidence: NodeEvidence): Part {
   };
 }
 
-/**
- * Returns a function that gives the reason why `muster init` must not wait for an fstab mount, such as `noauto`. It
- * gives undefined if waiting is fine.
- */
-export function leftOutTest(evidence: NodeEvidence): (mount: Mount) => string | undefined {
-  const isOfCluster = clusterHostTest(evidence);
-  return mount => {
-    if (evidence.provided.some(each => isBelow(mount.path, each) || isInPool(mount, each)))
-      return 'a resource of the cluster provides it';
-    if (serversOf(mount).some(({ host }) => isOfCluster(host)) || servesThatType(mount, evidence))
-      return servedByCluster;
-    if (isAutomount(mount)) return onAccess;
-    if (isNoauto(mount)) return 'it is noauto in fstab';
-    if (/^(gfs2|ocfs2)$/.test(mount.type)) return `${mount.type} may need the lock manager of the cluster (dlm)`;
-    return undefined;
-  };
+/** Returns why `muster init` must not wait for a mount, or undefined if it may. */
+export function whyLeftOut(mount: Mount, evidence: NodeEvidence): string | undefined {
+  const ofCluster = whyOfCluster(mount, evidence);
+  if (ofCluster !== undefined) return ofCluster;
+  if (isAutomount(mount)) return onAccess;
+  return isNoauto(mount) ? 'it is noauto in fstab' : undefined;
 }
 
 function isThereBefore(mount: Mount): boolean {
   const { path, options } = mount;
   const isLate = serversOf(mount).length > 0 || options.includes('_netdev') || options.includes('nofail');
   return ofTheSystem.test(path) || (ofPrograms.test(path) && !isLate);
-}
-
-function isInPool({ type, source }: Mount, { by }: Provided): boolean {
-  return type === 'zfs' && by.agent.endsWith(':ZFS') && source.split('/')[0] === by.parameters.get('pool');
 }
 
 function mountProposals(mount: Mount): Proposal[] {
@@ -80,7 +64,7 @@ function mountProposals(mount: Mount): Proposal[] {
   return [...servers, { name, fields: { unit, start: true }, after: servers.map(keyOf), limit: limits.mount, reason }];
 }
 
-function serverProposals(mount: Mount): Proposal[] {
+export function serverProposals(mount: Mount): Proposal[] {
   const rest = { limit: limits.otherStorage, reason: `the server of ${mount.path}` };
   return serversOf(mount).flatMap(({ host, port }) => (port === undefined ? [] : serverProposal(host, port, rest)));
 }

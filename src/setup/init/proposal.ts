@@ -3,11 +3,9 @@
  */
 import { safeDelay } from '../../cluster/startup-fencing.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
+import type { Value } from '../../lib/yaml-line.ts';
 import { mountUnitName } from '../../systemd/unit-name.ts';
 import type { NodeEvidence } from './evidence.ts';
-
-/** A YAML value that `muster init` writes into muster.yaml. */
-export type Value = string | number | boolean | readonly Value[] | { readonly [key: string]: Value };
 
 /** A prerequisite that `muster init` proposes for the file. */
 export interface Proposal {

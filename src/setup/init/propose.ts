@@ -1,10 +1,12 @@
 /** Builds the text of muster.yaml for `muster init`, from the configuration found on the node. It does no I/O. */
 import { quorumOptions } from '../../cluster/corosync-conf.ts';
 import { formatDuration } from '../../lib/duration.ts';
+import type { Value } from '../../lib/yaml-line.ts';
 import { exists, isRemoteNode, type NodeEvidence } from './evidence.ts';
 import { fstabPart } from './mounts.ts';
+import { needsPart } from './needs.ts';
 import { fencingPart, interfacePart, quorumPart, remotePart } from './network.ts';
-import { keyOf, limits, thingOf, type Part, type Proposal, type Value } from './proposal.ts';
+import { keyOf, limits, thingOf, type Part, type Proposal } from './proposal.ts';
 import { render } from './render.ts';
 import { sbdPart } from './sbd.ts';
 import { shortened } from './shorten.ts';
@@ -34,6 +36,7 @@ export function propose(evidence: NodeEvidence, schemaPath: string, { requireSto
     storage,
     interfacePart(evidence),
     fencingPart(evidence),
+    needsPart(evidence),
     fstabPart(evidence),
     daemons,
     dropInPart(evidence, daemons.stopAfterPacemaker ?? []),

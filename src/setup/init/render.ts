@@ -1,8 +1,9 @@
 /** Writes the text of the prerequisites file, with a comment for each entry that says where it comes from. */
 import { writeDuration } from '../../lib/duration.ts';
 import { printable } from '../../lib/terminal-text.ts';
+import { inOneLine, type Value } from '../../lib/yaml-line.ts';
 import { isRemoteNode, type NodeEvidence } from './evidence.ts';
-import { limits, type Part, type Proposal, type Value } from './proposal.ts';
+import { limits, type Part, type Proposal } from './proposal.ts';
 
 export interface Content {
   readonly parts: readonly Part[];
@@ -13,6 +14,9 @@ export interface Content {
 
 const followPeers = `# Peers may fence a node that starts much later than they do. This cuts the optional waits short in time.
 stack: { followPeers: true }`;
+
+const ownService = `  # To wait for a service of your own, remove the # in the next line and change the names.
+  # mystore: { unit: mystore.service }`;
 
 export function render({ parts, services, schemaPath }: Content, evidence: NodeEvidence): string {
   const { hostname, unseen } = evidence;
@@ -29,7 +33,7 @@ export function render({ parts, services, schemaPath }: Content, evidence: NodeE
     'version: 1',
     '# For all prerequisites together. After that, muster keeps trying at boot, but `muster up` by hand ends.\ndeadline: 10min',
     ...(isRemoteNode(evidence) ? [] : [followPeers]),
-    `prerequisites:\n${parts.flatMap(section).join('\n\n')}`.trimEnd(),
+    `prerequisites:\n${[...parts.flatMap(section), ownService].join('\n\n')}`,
     ...list(
       'Resources may need these units to stop. muster does not wait for them, because they may start only on demand.',
       'stopAfterPacemaker',
@@ -53,24 +57,7 @@ function section({ heading, proposals, remarks = [] }: Part): string[] {
 function entry({ name, fields, limit, reason }: Proposal): string[] {
   const sentence = reason.replace(/^[a-z](?=[a-z]*[ ,;])/, letter => letter.toUpperCase());
   const all = limit === limits.required ? fields : { ...fields, timeout: writeDuration(limit), required: false };
-  return [comment(`${sentence}:`, '  '), `  ${word(name)}: ${inOneLine(all)}`];
-}
-
-function inOneLine(value: Value): string {
-  if (typeof value !== 'object') return word(value);
-  if (Array.isArray(value)) return `[${value.map(inOneLine).join(', ')}]`;
-  const pairs = Object.entries(value).map(([key, each]) => `${key}: ${inOneLine(each)}`);
-  return `{ ${pairs.join(', ')} }`;
-}
-
-/**
- * Writes a value without quotes if YAML reads it as plain text. Otherwise it uses double quotes, which work as in JSON.
- */
-function word(value: string | number | boolean): string {
-  if (typeof value !== 'string') return String(value);
-  const plain = /^[A-Za-z/][\w./@-]*$/.test(value) && !/^(true|false|null|yes|no|on|off|y|n)$/i.test(value);
-  const isAddress = /^\d+(\.\d+){3}$/.test(value) || /^\d+(ms|s|min|h)$/.test(value);
-  return plain || isAddress ? value : JSON.stringify(value);
+  return [comment(`${sentence}:`, '  '), `  ${inOneLine(name)}: ${inOneLine(all)}`];
 }
 
 function comment(text: string, indent = ''): string {

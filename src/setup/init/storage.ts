@@ -3,11 +3,11 @@ import { cibPath, type Cib, type Resource } from '../../cluster/cib.ts';
 import { deviceOf, serversOf } from '../../cluster/fstab.ts';
 import { loginStarters } from '../../cluster/iscsi.ts';
 import { drbdSection } from '../../checks/cluster-provides.ts';
+import { isClusterNode, isRunByPacemaker, servedByCluster } from '../../checks/cluster/needs/own-servers.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { count, joinNames, mostNamed, shortList } from '../../lib/text.ts';
 import { originTest } from './attached-disks.ts';
 import { isEnabled, portalOf, type NodeEvidence } from './evidence.ts';
-import { clusterHostTest, servedByCluster, servesThatType } from './own-servers.ts';
 import {
   briefLimit,
   deviceProposal,
@@ -24,7 +24,13 @@ import { leftOutRemarks, type LeftOut } from './shorten.ts';
 /** A piece of storage that a resource needs, according to its settings. */
 type Need =
   | { readonly is: 'device'; readonly path: string; readonly reason: string; readonly name?: string }
-  | { readonly is: 'server'; readonly host: string; readonly port: string | undefined; readonly reason: string }
+  | {
+      readonly is: 'server';
+      readonly type: string;
+      readonly host: string;
+      readonly port: string | undefined;
+      readonly reason: string;
+    }
   /** `muster init` cannot find the disks of `what`, such as a ZFS pool, so it asks the administrator to list them. */
   | { readonly is: 'unnamed'; readonly what: string };
 
@@ -64,7 +70,6 @@ function storageOf(cib: Cib, evidence: NodeEvidence, requireStorage: boolean): S
   const storage: Storage = { proposals: [], leftOut: [], unnamed: [] };
   const leaveOut = (thing: string, because: string) => storage.leftOut.push({ thing, because });
   const originOf = originTest(cib, evidence);
-  const isOfCluster = clusterHostTest(evidence);
   const limit = requireStorage ? limits.required : limits.storage;
 
   function addDevice({ path, reason, name }: Need & { is: 'device' }, resource: Resource): void {
@@ -86,11 +91,11 @@ function storageOf(cib: Cib, evidence: NodeEvidence, requireStorage: boolean): S
     storage.proposals.push({ ...deviceProposal(path, rest), ...(name && { name }) });
   }
 
-  function addServer({ host, port, reason }: Need & { is: 'server' }): void {
-    // A storage server whose name does not resolve always gets a timeout. The cluster itself may provide that server,
-    // and an unlimited wait would then never end.
-    const isDoubtful = evidence.resolved.get(host)?.length === 0;
-    if (isOfCluster(host)) leaveOut(host, servedByCluster);
+  function addServer({ type, host, port, reason }: Need & { is: 'server' }): void {
+    // A server on a node, or with a name that does not resolve, always gets a timeout. An agent that muster does not
+    // know may run it, and an unlimited wait would then never end.
+    const isDoubtful = evidence.resolved.get(host)?.length === 0 || isClusterNode(host, evidence);
+    if (isRunByPacemaker(host, type, evidence)) leaveOut(host, servedByCluster);
     else if (port)
       storage.proposals.push(serverProposal(host, port, { limit: isDoubtful ? limits.storage : limit, reason }));
   }
@@ -116,17 +121,18 @@ function needsOf({ id, agent, parameters }: Resource, evidence: NodeEvidence): N
   switch (agent.split(':').at(-1)) {
     case 'Filesystem': {
       const mount = { source: value('device'), type: value('fstype') };
-      const servers = servesThatType(mount, evidence) ? [] : serversOf(mount);
       const reason = `the server of ${id}`;
       return [
         ...device(mount.source, `the device of ${id}`),
-        ...servers.map((one): Need => ({ is: 'server', ...one, reason })),
+        ...serversOf(mount).map((server): Need => ({ is: 'server', type: mount.type, ...server, reason })),
       ];
     }
     case 'iSCSILogicalUnit':
       return device(value('path'), `what ${id} exports`);
     case 'iscsi':
-      return value('portal') ? [{ is: 'server', ...portalOf(value('portal')), reason: `the portal of ${id}` }] : [];
+      return value('portal')
+        ? [{ is: 'server', type: 'iscsi', ...portalOf(value('portal')), reason: `the portal of ${id}` }]
+        : [];
     case 'LVM-activate':
     case 'LVM': {
       const group = value('vgname') || value('volgrpname');
@@ -193,8 +199,9 @@ function sanProposals(evidence: NodeEvidence, disks: Disks): Proposal[] {
  * because muster does not know which target holds which disk.
  */
 function loginProposals(evidence: NodeEvidence, hasUnnamedDisks: boolean): Proposal[] {
-  const isOfCluster = clusterHostTest(evidence);
-  const targets = evidence.iscsiTargets.filter(({ hosts }) => !hosts.every(isOfCluster));
+  const targets = evidence.iscsiTargets.filter(
+    ({ hosts }) => !hosts.every(host => isRunByPacemaker(host, 'iscsi', evidence)),
+  );
   if (targets.length === 0 || !loginStarters.some(unit => isEnabled(evidence, unit))) return [];
   const reason = 'a login that muster repeats while it waits, with a scan for LUNs';
   // If some disks have no prerequisite of their own, the iSCSI login gets the long storage timeout. Nothing else would

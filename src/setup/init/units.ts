@@ -6,11 +6,12 @@ import { cibPath, type Resource } from '../../cluster/cib.ts';
 import { readFstab, type Mount } from '../../cluster/fstab.ts';
 import { clusterSoftware, timeDaemons } from '../../cluster/units.ts';
 import { isBelow } from '../../checks/cluster-provides.ts';
+import { docker, usesDocker } from '../../checks/cluster/needs/dependencies.ts';
 import { isSleep } from '../../checks/file/delays.ts';
 import { completeUnitName, isUnitName, pathOfUnit, simplifyPath, unitType } from '../../systemd/unit-name.ts';
 import { isWrittenByMuster } from '../files.ts';
 import { exists, isEnabled, isIdle, type NodeEvidence } from './evidence.ts';
-import { leftOutTest } from './mounts.ts';
+import { whyLeftOut } from './mounts.ts';
 import { briefLimit, deviceProposal, limits, nameFrom, type Part, type Proposal } from './proposal.ts';
 
 const starting = new Set(['Requires', 'Wants', 'BindsTo', 'Upholds', 'RequiresMountsFor', 'WantsMountsFor']);
@@ -86,7 +87,7 @@ function unitsOf(key: string, values: readonly string[], mounts: readonly Mount[
 function isPrerequisite(name: string, evidence: NodeEvidence, mounts: readonly Mount[]): boolean {
   if (!isUnitName(name) || isOfMuster(name) || neverProposed.includes(name)) return false;
   const mount = mounts.find(({ unit }) => unit === name);
-  if (mount) return leftOutTest(evidence)(mount) === undefined;
+  if (mount) return whyLeftOut(mount, evidence) === undefined;
   if (unitType(name) === 'device') {
     const path = pathOfUnit(name);
     return path.startsWith('/dev/') && !evidence.provided.some(each => isBelow(path, each));
@@ -104,7 +105,6 @@ function words(command: string): string[] {
   return [program.replace(/^[-+!:@|]+/, ''), ...rest];
 }
 
-const docker = 'docker.service';
 /**
  * The drivers for which libvirt may run separate daemons, such as virtqemud. libvirt's daemons exit when idle, so
  * muster must not wait for them.
@@ -129,17 +129,12 @@ export function daemonPart(evidence: NodeEvidence): Part {
 
   const used = resources.flatMap(resource => [...daemonsOf(resource).filter(isStarted), ...sapUnitsOf(resource)]);
   const units = [...new Set(used)].filter(unit => exists(evidence, unit) && !isResource(unit));
-  const awaited = units.filter(unit => unit === docker && isEnabled(evidence, unit));
+  const awaited = evidence.needs.map(({ unit }) => unit.id);
   const unstarted = resources.map(daemonsOf).filter(any => !any.some(unit => isStarted(unit) || isResource(unit)));
 
   return {
     heading: "The daemons that the cluster's resources use.",
-    proposals: awaited.map(unit => ({
-      name: 'docker',
-      fields: { unit },
-      limit: briefLimit(evidence),
-      reason: 'enabled on this node',
-    })),
+    proposals: [],
     stopAfterPacemaker: units.filter(unit => !awaited.includes(unit)),
     remarks: [...new Set(unstarted.flatMap(([unit]) => unit ?? []))].map(
       unit => `${unit} is left out, because it is not enabled. Enable it if its resources may run on this node.`,
@@ -148,9 +143,9 @@ export function daemonPart(evidence: NodeEvidence): Part {
   };
 }
 
-function daemonsOf({ agent }: Resource): readonly string[] {
-  if (/^ocf:.*:docker(-compose)?$/.test(agent)) return [docker];
-  return /^ocf:.*:VirtualDomain$/.test(agent) ? libvirt : [];
+function daemonsOf(resource: Resource): readonly string[] {
+  if (usesDocker(resource)) return [docker];
+  return /^ocf:.*:VirtualDomain$/.test(resource.agent) ? libvirt : [];
 }
 
 /** Returns the units of a SAP resource. They count even if they are not enabled, because the agents start them. */

@@ -107,18 +107,26 @@ it('waits for no server at an address that the cluster itself brings up', async 
   const { text } = propose(await look({ ...site, files }), byHand.schema);
   expect(text).toContain('tcp: "nas.example.com:2049"');
   expect(text).not.toMatch(/(?:tcp|mount): .*(?:10\.0\.0\.100|srv\/export)/);
-  expect(text).toContain('/srv/export is left out, because its server is part of this cluster.');
+  expect(text).toContain('/srv/export is left out, because Pacemaker runs its server.');
 });
 
 describe('on a node that lets itself be seen only in part', () => {
   const site = sites['iscsi-lvm']!;
   const denied = () => Promise.reject(new Error('EACCES: permission denied'));
+  const silentSystemd = {
+    unitFiles: denied,
+    list: denied,
+    unit: denied,
+    details: denied,
+    settings: denied,
+    order: denied,
+  };
   const systemctlSays = (answer: ScriptedAnswer) =>
     createVirtualCommands(createVirtualClock(), ([program]) => (program === 'systemctl' ? answer : { stdout: '[]' }));
 
   it('says what it could not see, and writes the rest', async () => {
     const evidence = await look(site, {
-      systemd: { unitFiles: denied, list: denied },
+      systemd: silentSystemd,
       commands: systemctlSays({ exitCode: 1 }),
     });
     const { text, taken } = propose(evidence, byHand.schema);
@@ -130,7 +138,7 @@ describe('on a node that lets itself be seen only in part', () => {
   it('reads the unit files from the disk if systemd does not answer', async () => {
     const stdout = 'corosync.service  enabled  enabled\nsbd.service       enabled  enabled\n';
     const { unitFiles } = await look(site, {
-      systemd: { unitFiles: denied, list: denied },
+      systemd: silentSystemd,
       commands: systemctlSays({ stdout }),
     });
     expect(unitFiles).toEqual(['corosync.service', 'sbd.service'].map(name => ({ name, state: 'enabled' })));

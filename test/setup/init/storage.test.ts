@@ -144,7 +144,7 @@ it.each([
 
 it('does not require the server of a resource that is this node itself', async () => {
   const onItself = ocf('fs', 'Filesystem', { device: 'n1:/x', directory: '/x', fstype: 'nfs' });
-  expect(await written(onItself, {}, requireStorage)).toMatchObject(nothing);
+  expect(await written(onItself, {}, requireStorage)).toMatchObject({ required: [], optional: [{ tcp: 'n1:2049' }] });
 });
 
 it('waits for the disk that the cluster exports over iSCSI', async () => {

@@ -21,3 +21,6 @@ prerequisites:
   fence-pdu: { tcp: "pdu.example.com:2222", timeout: 10s, required: false }
   # The address of the fence device vcenter:
   fence-vcenter: { tcp: "[2001:db8::7]:443", timeout: 10s, required: false }
+
+  # To wait for a service of your own, remove the # in the next line and change the names.
+  # mystore: { unit: mystore.service }

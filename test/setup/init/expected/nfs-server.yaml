@@ -46,3 +46,6 @@ prerequisites:
   time-daemon: { unit: systemd-timesyncd.service, timeout: 10s, required: false }
   # It must agree with its servers:
   clock: { clock: synchronised, timeout: 10s, required: false }
+
+  # To wait for a service of your own, remove the # in the next line and change the names.
+  # mystore: { unit: mystore.service }

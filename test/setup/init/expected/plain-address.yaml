@@ -17,3 +17,6 @@ prerequisites:
   # The networks of resources. The wait is short, because the other nodes may fence a node that is late.
   # The interface of vip:
   link-eth0: { link: eth0, timeout: 10s, required: false }
+
+  # To wait for a service of your own, remove the # in the next line and change the names.
+  # mystore: { unit: mystore.service }

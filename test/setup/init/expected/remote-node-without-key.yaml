@@ -16,6 +16,9 @@ prerequisites:
   # Write the address that they use, such as network: { address: 10.0.0.5 }, and what the resources on this node
   # need.
 
+  # To wait for a service of your own, remove the # in the next line and change the names.
+  # mystore: { unit: mystore.service }
+
 # muster starts these in this order.
 services:
   - pacemaker_remote

@@ -21,6 +21,9 @@ prerequisites:
   # It must agree with its servers:
   clock: { clock: synchronised, timeout: 10s, required: false }
 
+  # To wait for a service of your own, remove the # in the next line and change the names.
+  # mystore: { unit: mystore.service }
+
 # muster starts these in this order.
 services:
   - pacemaker_remote

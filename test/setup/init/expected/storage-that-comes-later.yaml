@@ -29,6 +29,9 @@ prerequisites:
   # /etc/systemd/system/pacemaker.service.d/site.conf names libvirtd.service, which is not enabled. If something
   # starts it at boot, name it here.
 
+  # To wait for a service of your own, remove the # in the next line and change the names.
+  # mystore: { unit: mystore.service }
+
 # Resources may need these units to stop. muster does not wait for them, because they may start only on demand.
 stopAfterPacemaker:
   - srv-home.mount

@@ -1,6 +1,7 @@
 import type { Ports } from '../../../../src/ports.ts';
 import { gather, type NodeEvidence } from '../../../../src/setup/init/evidence.ts';
-import { decodeUnit } from '../../../../src/systemd/properties.ts';
+import { decodeUnit, type UnitDetails } from '../../../../src/systemd/properties.ts';
+import { fakeSystemd } from '../../../checks/support/fake-systemd.ts';
 import type { Site } from './sites.ts';
 
 /** All that `muster init` sees on such a node. */
@@ -23,6 +24,11 @@ export function portsOf({
     operstate: 'UP',
     addr_info: addresses.map(local => ({ family: local.includes(':') ? 'inet6' : 'inet', local, prefixlen: 24 })),
   }));
+  const systemd = fakeSystemd({
+    'multi-user.target': { wants: enabled },
+    ...Object.fromEntries(enabled.map(name => [name, { unitFileState: 'enabled' }])),
+    ...site.units,
+  });
   const typeOf = (path: string) => {
     if (path in all) return 'file';
     return path.startsWith('/dev/') ? undefined : 'directory';
@@ -31,6 +37,7 @@ export function portsOf({
     files: {
       read: (path: string) => Promise.resolve(all[path]),
       entry: (path: string) => Promise.resolve(path in all ? { kind: 'file' } : undefined),
+      realPath: (path: string) => Promise.resolve(path),
       type: (path: string) => Promise.resolve(typeOf(path)),
       list: (path: string) => {
         const below = Object.keys(all).filter(each => each.startsWith(`${path}/`));
@@ -57,6 +64,8 @@ export function portsOf({
       },
     },
     systemd: {
+      ...systemd,
+      details: name => systemd.unit(name) as Promise<UnitDetails>,
       list: names =>
         Promise.resolve(names.map(name => decodeUnit(name, { ActiveState: site.isUp ? 'active' : 'inactive' }))),
       unitFiles: () =>

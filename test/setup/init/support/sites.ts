@@ -1,6 +1,9 @@
 /** Nodes of real kinds of sites, as their files show them. */
+import type { FakeUnit } from '../../../checks/support/fake-systemd.ts';
 
 export interface Site {
+  /** What systemd knows of units, beyond that they are enabled. */
+  readonly units?: Readonly<Record<string, FakeUnit>>;
   readonly hostname: string;
   readonly files: Readonly<Record<string, string>>;
   readonly enabled: readonly string[];

@@ -1,14 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { cibPath } from '../../../src/cluster/cib.ts';
-import { cib, primitive } from '../../checks/support/cib.ts';
-import { lun, ocf, onDevice } from './support/resources.ts';
-import { sites, type Site } from './support/sites.ts';
-import { nothing, requireStorage, written } from './support/written.ts';
+import { cibPath } from '../../../../src/cluster/cib.ts';
+import { cib, primitive } from '../../support/cib.ts';
+import { lun, ocf, onDevice } from '../../../setup/init/support/resources.ts';
+import { sites, type Site } from '../../../setup/init/support/sites.ts';
+import { nothing, requireStorage, written } from '../../../setup/init/support/written.ts';
 
 describe('a server that is part of the cluster', () => {
   const resources = [
     ocf('vip', 'IPaddr2', { ip: '10.77.0.100' }),
     ocf('ost', 'Filesystem', { device: '/dev/drbd0', directory: '/ost', fstype: 'lustre' }),
+    ...['nfs-server', 'glusterd', 'ceph-mon@n1'].map((unit, place) => primitive(`server${place}`, `systemd:${unit}`)),
   ].join('');
   const site = (line: string): Partial<Site> => ({
     links: { eth0: ['10.77.0.11'], ib0: ['10.70.0.11'] },
@@ -32,7 +33,22 @@ describe('a server that is part of the cluster', () => {
   ])('is left out: %s', async line => {
     const file = await written(resources, site(line));
     expect(file).toMatchObject(nothing);
-    expect(file.text).toContain('/mnt/x is left out, because its server is part of this cluster.');
+    expect(file.text).toContain('/mnt/x is left out, because Pacemaker runs its server.');
+  });
+
+  it.each(['n2:/export /mnt/x nfs _netdev', 'n1:/vol /mnt/x glusterfs _netdev'])(
+    'is awaited if no resource runs it: %s',
+    async line => {
+      expect((await written('', site(line))).text).toContain('mnt-x: {');
+    },
+  );
+
+  it('is never required, because an unknown agent may run it', async () => {
+    const onPeer = ocf('fs', 'Filesystem', { device: 'n2:/x', directory: '/x', fstype: 'nfs' });
+    expect(await written(onPeer, site(''), requireStorage)).toMatchObject({
+      required: [],
+      optional: [{ tcp: 'n2:2049' }],
+    });
   });
 
   it('is not any other server', async () => {
@@ -63,7 +79,7 @@ describe('a file system whose servers use a network that the cluster does not na
     ['Gluster without either', gluster, '', false],
   ])('%s', async (_, line, resource, isLeftOut) => {
     const { text } = await written(vip + resource, { files: { '/etc/fstab': line } });
-    expect(text.includes('/mnt/x is left out, because its server is part of this cluster')).toBe(isLeftOut);
+    expect(text.includes('/mnt/x is left out, because Pacemaker runs its server')).toBe(isLeftOut);
   });
 });
 
@@ -73,8 +89,8 @@ it.each<[string, Record<string, string[]>]>([
 ])('a server belongs to the cluster if %s', async (_, names) => {
   const files = {
     ...sites['nfs-server']!.files,
-    [cibPath]: cib(ocf('vip', 'IPaddr2', { ip: '10.77.0.100' })),
+    [cibPath]: cib(ocf('vip', 'IPaddr2', { ip: '10.77.0.100' }) + ocf('nfs', 'nfsserver')),
     '/etc/fstab': 'nas:/x /mnt/x nfs _netdev',
   };
-  expect((await written('', { names, files })).text).toContain('/mnt/x is left out, because its server is part');
+  expect((await written('', { names, files })).text).toContain('/mnt/x is left out, because Pacemaker runs its server');
 });

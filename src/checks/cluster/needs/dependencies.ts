@@ -1,0 +1,102 @@
+/** Reads which units a resource or a unit depends on directly. */
+import type { Resource } from '../../../cluster/cib.ts';
+import type { UnitFacts } from '../../../systemd/systemd.ts';
+import { isUnitName, simplifyPath } from '../../../systemd/unit-name.ts';
+import { valuesOf } from '../../../systemd/unit-text.ts';
+import { readUnit, startCommandsOf } from '../../boot/needed-units.ts';
+import type { Provided } from '../../cluster-provides.ts';
+import { collect, type NodeFacts } from '../../node-facts.ts';
+import { readHostname } from './cluster-owned.ts';
+import { mountUnitsUnder } from './mounts.ts';
+
+export interface Dependencies {
+  /** A start fails without these units. */
+  readonly required: readonly string[];
+  /** A start may fail while these units are starting, but it can work without them. */
+  readonly awaited: readonly string[];
+}
+
+export const docker = 'docker.service';
+export const usesDocker = ({ agent }: Resource): boolean => /^ocf:.*:docker(-compose)?$/.test(agent);
+
+export async function dependenciesOfResource({ by, units }: Provided, node: NodeFacts): Promise<Dependencies> {
+  const values = [...by.parameters.values()];
+  // A whole value counts too, because a path may have blanks.
+  const required = await mountsOf([...values, ...values.flatMap(pathsInText)], node);
+  if (usesDocker(by)) required.push(docker);
+  const usesCeph = by.agent === 'ocf:ceph:rbd' || by.parameters.get('fstype') === 'ceph';
+  const awaited = usesCeph ? await cephDaemons(node) : [];
+
+  for (const name of units.filter(isUnitName)) {
+    const { id, after } = await node.unit(name);
+    const ofUnit = await dependenciesOfUnit(id, node);
+    required.push(...ofUnit.required);
+    awaited.push(...ofUnit.awaited, ...after);
+  }
+  return { required, awaited };
+}
+
+export function dependenciesOfUnit(name: string, node: NodeFacts): Promise<Dependencies> {
+  return node.once(`dependencies of ${name}`, async () => {
+    const unit = await node.unit(name);
+    const declared = requirementsOf(unit);
+    if (name.endsWith('.target')) return { required: declared, awaited: unit.wants };
+    if (!name.endsWith('.service')) return { required: declared, awaited: [] };
+
+    const { paths, usesCeph } = await readService(name, node);
+    return {
+      required: [...declared, ...(await mountsOf(paths, node))],
+      awaited: usesCeph ? await cephDaemons(node) : [],
+    };
+  });
+}
+
+export function requirementsOf({ requires, requisite, bindsTo }: UnitFacts): string[] {
+  return [...requires, ...requisite, ...bindsTo];
+}
+
+const pathSettings = [
+  'WorkingDirectory',
+  'RootDirectory',
+  'Environment',
+  'EnvironmentFile',
+  'PIDFile',
+  'ReadWritePaths',
+];
+const pathTests = ['PathExists', 'PathIsDirectory', 'PathIsMountPoint', 'DirectoryNotEmpty', 'FileNotEmpty'];
+const pathConditions = pathTests.flatMap(test => [`Condition${test}`, `Assert${test}`]);
+const cephClient = /(^['"]?|bin\/)(rbd|rbdmap|rbd-nbd|ceph-fuse|mount\.ceph)$/;
+
+export async function readService(name: string, node: NodeFacts): Promise<{ paths: string[]; usesCeph: boolean }> {
+  const { sections } = await readUnit(name, node);
+  const commands = startCommandsOf({ sections });
+  const texts = [
+    ...commands.map(words => words.join(' ')),
+    ...pathSettings.flatMap(key => valuesOf(sections, 'Service', key)),
+    ...pathConditions.flatMap(key => valuesOf(sections, 'Unit', key)),
+  ];
+  const instance = /@(.*)\./.exec(name)?.[1] ?? '';
+  return {
+    paths: texts.flatMap(text => pathsInText(text.replaceAll('%i', instance))),
+    usesCeph: commands.flat().some(word => cephClient.test(word)),
+  };
+}
+
+/** A path after a colon is on a server or in a container, and one after `-` or `!` need not exist. Neither counts. */
+function pathsInText(text: string): string[] {
+  const quoted = text.match(/(?<=["'])\/[^"']*(?=["'])/g) ?? [];
+  const bare = text.match(/(?<=^|[\s=,"'])\/[^\s,;:"']+/g) ?? [];
+  return [...quoted, ...bare];
+}
+
+function mountsOf(texts: readonly string[], node: NodeFacts): Promise<string[]> {
+  // Two slashes begin the name of an SMB share.
+  const paths = texts.filter(text => !text.startsWith('//')).flatMap(text => simplifyPath(text) ?? []);
+  return collect([...new Set(paths)], path => mountUnitsUnder(path, node));
+}
+
+/** A client of Ceph declares no dependency on the daemons of its own node, but needs them if all nodes boot at once. */
+async function cephDaemons(node: NodeFacts): Promise<string[]> {
+  const [host = ''] = (await readHostname(node)).split('.');
+  return ['ceph-mon.target', 'ceph-osd.target', 'ceph-mon.service', `ceph-mon@${host}.service`].filter(isUnitName);
+}

@@ -1,0 +1,115 @@
+/** Works out what the resources need from outside the cluster. `muster init`, `status` and `plan` all ask here. */
+import { isAutomount, isNoauto, type Mount } from '../../../cluster/fstab.ts';
+import { clusterDaemons } from '../../../cluster/units.ts';
+import { bootUnit, gateUnit } from '../../../gate/units.ts';
+import { walk } from '../../../lib/graph.ts';
+import { isUp, type Systemd, type UnitDetails } from '../../../systemd/systemd.ts';
+import { isBelow, type Provided } from '../../cluster-provides.ts';
+import { collect, waysFrom, type NodeFacts } from '../../node-facts.ts';
+import { isClusterUnit, providedOn } from './cluster-owned.ts';
+import { dependenciesOfResource, dependenciesOfUnit, readService, requirementsOf } from './dependencies.ts';
+import { readMount } from './mounts.ts';
+import { isNeverMet, type Need } from './need.ts';
+
+type Details = Pick<Systemd, 'details'>;
+
+/** The boot reaches these targets only after an enabled cluster. */
+const bootTargets = ['multi-user.target', 'graphical.target'];
+/** Every boot reaches these targets before muster starts. */
+const earlyTargets = ['local-fs.target', 'sysinit.target'];
+
+export function findNeeds(node: NodeFacts, systemd: Details): Promise<Need[]> {
+  return node.once('needs', async () => {
+    const wanted = (await providedOn(node)).filter(({ by }) => !by.isDisabled && !by.agent.startsWith('stonith:'));
+    const uses = await collect(wanted, provided => findUses(provided, node));
+    const byUnit = Map.groupBy(uses, ({ name }) => name);
+    const needs = await collect([...byUnit], ([name, own]) => toNeed(name, own, node, systemd));
+
+    const names = needs.map(({ unit }) => unit.id);
+    const afterCluster = await waysFrom([...clusterDaemons, bootUnit, gateUnit, ...bootTargets], names, node);
+    return needs.filter(({ unit }) => !afterCluster.has(unit.id));
+  });
+}
+
+interface Use {
+  readonly name: string;
+  readonly resource: string;
+  readonly isRequired: boolean;
+}
+
+async function findUses(provided: Provided, node: NodeFacts): Promise<Use[]> {
+  const direct = await dependenciesOfResource(provided, node);
+  const required = await reach(direct.required, async name => (await dependenciesOfUnit(name, node)).required, node);
+  const allOf = async (name: string): Promise<string[]> => {
+    const next = await dependenciesOfUnit(name, node);
+    return [...next.required, ...next.awaited];
+  };
+  const all = await reach([...required, ...direct.awaited], allOf, node);
+  return all.map(name => ({ name, resource: provided.by.id, isRequired: required.includes(name) }));
+}
+
+/** Returns `starts` and the units that `next` leads to. The search ends at units of the system and of the cluster. */
+async function reach(
+  starts: readonly string[],
+  next: (name: string) => Promise<readonly string[]>,
+  node: NodeFacts,
+): Promise<string[]> {
+  const step = async (name: string) => ((await isSiteUnit(name, node)) ? next(name) : []);
+  return [...(await walk(starts, level => Promise.all(level.map(step)))).keys()];
+}
+
+async function isSiteUnit(name: string, node: NodeFacts): Promise<boolean> {
+  if (!/\.(service|mount|target)$/.test(name) || ['-.mount', 'remote-fs.target', ...bootTargets].includes(name))
+    return false;
+  if (await isClusterUnit(name, node)) return false;
+  if (!name.endsWith('.target')) return true;
+  const { unitFileState, fragmentPath } = await node.unit(name);
+  return unitFileState === 'enabled' || fragmentPath.startsWith('/etc/');
+}
+
+async function toNeed(name: string, uses: readonly Use[], node: NodeFacts, systemd: Details): Promise<Need[]> {
+  if (name.endsWith('.target') || !(await isSiteUnit(name, node))) return [];
+  const mount = await readMount(name, node);
+  if (!(await isStartedByBoot(name, mount, node)) || (await needsCluster(name, node))) return [];
+
+  const unit = await systemd.details(name);
+  if (isNeverMet(unit) || isThereBeforeMuster(unit)) return [];
+  const resources = uses.map(({ resource }) => resource);
+  const requiredBy = uses.filter(({ isRequired }) => isRequired).map(({ resource }) => resource);
+  return [{ unit, mount, resources, requiredBy }];
+}
+
+function isThereBeforeMuster(unit: UnitDetails): boolean {
+  // The order alone says nothing of a mount, because systemd takes a network mount for local until it sees `_netdev`.
+  const waiting = unit.id.endsWith('.mount') ? unit.requiredBy : unit.before;
+  return isUp(unit) && waiting.some(target => earlyTargets.includes(target));
+}
+
+/** `enabled` alone is not enough, because a unit may be enabled in the unit of a resource. */
+async function isStartedByBoot(name: string, mount: Mount | undefined, node: NodeFacts): Promise<boolean> {
+  const { loadState, unitFileState, triggeredBy } = await node.unit(name);
+  if (loadState !== 'loaded' || !['enabled', 'generated'].includes(unitFileState)) return false;
+  if (mount && (isNoauto(mount) || isAutomount(mount) || triggeredBy.length > 0)) return false;
+
+  const pullersOf = async (unit: string): Promise<string[]> => {
+    if (await isClusterUnit(unit, node)) return [];
+    const { wantedBy, requiredBy } = await node.unit(unit);
+    return [...wantedBy, ...requiredBy];
+  };
+  const hasRoot = (ways: ReadonlyMap<string, unknown>) =>
+    [...bootTargets, ...earlyTargets].some(root => ways.has(root));
+  return hasRoot(await walk([name], level => Promise.all(level.map(pullersOf)), hasRoot));
+}
+
+/** True if a start of the unit would pull in or use something of the cluster, even through other units. */
+async function needsCluster(name: string, node: NodeFacts): Promise<boolean> {
+  const tiesOf = async (unit: string): Promise<string[]> => {
+    const facts = await node.unit(unit);
+    return [...requirementsOf(facts), ...facts.wants, ...facts.partOf];
+  };
+  for (const tied of await reach([name], tiesOf, node)) {
+    if (await isClusterUnit(tied, node)) return true;
+  }
+  const { paths } = await readService(name, node);
+  return (await providedOn(node)).some(provided => paths.some(path => isBelow(path, provided)));
+}

@@ -1,0 +1,67 @@
+/** Finds the configured mounts under a path. It never looks into them, because a dead mount would block. */
+import { dirname, resolve } from 'node:path';
+import { fstabPath, readFstab, type Mount } from '../../../cluster/fstab.ts';
+import { readMountTable } from '../../../cluster/mount-table.ts';
+import { pathOfUnit } from '../../../systemd/unit-name.ts';
+import { foldersOf, pathsIn, valuesOf } from '../../../systemd/unit-text.ts';
+import { readUnit } from '../../boot/needed-units.ts';
+import type { NodeFacts } from '../../node-facts.ts';
+
+export async function mountUnitsUnder(path: string, node: NodeFacts): Promise<string[]> {
+  const units = await configuredMounts(node);
+  return ancestorsOf(await followLinks(path, node)).flatMap(folder => units.get(folder) ?? []);
+}
+
+/** Returns the settings of a mount unit, from /etc/fstab or from its own file. */
+export async function readMount(unit: string, node: NodeFacts): Promise<Mount | undefined> {
+  const line = (await fstabLines(node)).find(mount => mount.unit === unit);
+  if (line) return line;
+
+  const { sections } = await readUnit(unit, node);
+  const [source, type = ''] = ['What', 'Type'].map(key => valuesOf(sections, 'Mount', key).at(-1));
+  return source === undefined ? undefined : { source, path: pathOfUnit(unit), type, options: [], unit };
+}
+
+function fstabLines(node: NodeFacts): Promise<Mount[]> {
+  return node.once('fstab lines', async () => readFstab((await node.files.read(fstabPath)) ?? ''));
+}
+
+/** Maps each mount point to its unit. */
+function configuredMounts(node: NodeFacts): Promise<Map<string, string>> {
+  return node.once('configured mounts', async () => {
+    const withFile = [...(await pathsIn(foldersOf('system'), node.saved)).keys()].filter(name =>
+      name.endsWith('.mount'),
+    );
+    const inFstab = (await fstabLines(node)).flatMap(({ unit }) => unit ?? []);
+    return new Map([...withFile, ...inFstab].map(unit => [pathOfUnit(unit), unit]));
+  });
+}
+
+/** `/srv/vms` gives `/srv` and `/srv/vms`. */
+function ancestorsOf(path: string): string[] {
+  const names = path.split('/').filter(name => name !== '');
+  return names.map((_, depth) => `/${names.slice(0, depth + 1).join('/')}`);
+}
+
+const mostLinks = 8;
+/** muster itself could not run if one of these were dead. */
+const systemMounts = ['/etc', '/usr', '/var'];
+
+/** Resolves the symbolic links of a path up to its first mount point. */
+async function followLinks(path: string, node: NodeFacts, linksLeft = mostLinks): Promise<string> {
+  const mountPoints = await node.once('mount points', async () => {
+    const mounted = (await readMountTable(node.files)).map(mount => mount.path);
+    return new Set([...mounted, ...(await configuredMounts(node)).keys()]);
+  });
+
+  for (const place of ancestorsOf(path)) {
+    if (mountPoints.has(place) && !systemMounts.includes(place)) break;
+    // A parameter may only look like a path, so a name that the kernel refuses is no error.
+    const [reading] = await node.once(`link ${place}`, () => Promise.allSettled([node.files.entry(place)]));
+    if (reading.status === 'rejected') break;
+    const target = reading.value?.target;
+    if (target !== undefined && linksLeft > 0)
+      return followLinks(resolve(dirname(place), target + path.slice(place.length)), node, linksLeft - 1);
+  }
+  return path;
+}

@@ -1,0 +1,57 @@
+/** Recognises the servers that Pacemaker runs. If nodes waited for them, none would start after a power cut. */
+import type { Cib, Resource } from '../../../cluster/cib.ts';
+import { clusterNodes } from '../../../cluster/corosync-conf.ts';
+import { knownAddresses } from '../../../cluster/host-names.ts';
+import { isLoopback } from '../../../lib/ip-address.ts';
+import type { Provided } from '../../cluster-provides.ts';
+
+export interface ClusterHosts {
+  readonly hostname: string;
+  readonly corosyncConf: string | undefined;
+  /** The text of /etc/hosts. */
+  readonly hosts: string;
+  readonly cib: Cib | undefined;
+  readonly provided: readonly Provided[];
+  readonly ownAddresses: readonly { readonly local: string }[];
+  /** Maps the name of a server to its addresses. */
+  readonly resolved: ReadonlyMap<string, readonly string[]>;
+}
+
+export const servedByCluster = 'Pacemaker runs its server';
+
+/** True if the server has a floating address, or a resource serves `type`, which is that of a file system or `iscsi`. */
+export function isRunByPacemaker(host: string, type: string, cluster: ClusterHosts): boolean {
+  const floating = cluster.provided.flatMap(({ addresses }) => addresses);
+  if (addressesOf(host, cluster).some(address => floating.includes(address))) return true;
+  if (!cluster.cib?.resources.some(resource => serves(resource, type))) return false;
+  // These servers often use a network that the configuration of the cluster does not name.
+  return /^lustre$|glusterfs$/.test(type) || isClusterNode(host, cluster);
+}
+
+export function isClusterNode(host: string, cluster: ClusterHosts): boolean {
+  const { corosyncConf = '', cib, hostname, hosts, ownAddresses } = cluster;
+  const members = clusterNodes(corosyncConf).flatMap(({ names, addresses }) => [...names, ...addresses]);
+  const names = ['localhost', hostname, ...members, ...(cib?.nodes ?? [])].filter(name => name !== '');
+  if (names.some(name => name.toLowerCase() === host.toLowerCase())) return true;
+
+  const ofNodes = [...ownAddresses.map(({ local }) => local), ...names.flatMap(name => knownAddresses(name, hosts))];
+  return addressesOf(host, cluster).some(address => isLoopback(address) || ofNodes.includes(address));
+}
+
+function addressesOf(host: string, { resolved, hosts }: ClusterHosts): readonly string[] {
+  return resolved.get(host) ?? knownAddresses(host, hosts);
+}
+
+const serverAgents: readonly (readonly [type: RegExp, agent: RegExp])[] = [
+  [/^(nfs4?|auto|)$/, /:(nfsserver|exportfs|ganesha_nfsd|nfs(-server|-kernel-server|-ganesha)?)(\.service)?$/],
+  [/^(cifs|smb3)$/, /:(smbd?|samba|smb-share|ctdb)(\.service)?$/i],
+  [/^iscsi$/, /:(iSCSITarget|iSCSILogicalUnit|SCST\w+|scst|tgtd?|target|rtslib-fb-targetctl)(\.service)?$/],
+  [/glusterfs$/, /:(glusterd|glusterfs-server|glusterfs:volume)(\.service)?$/],
+  [/ceph$/, /:ceph([:-](mon|osd|mds))?([@.].*)?$/],
+  [/^lustre$/, /:Lustre$/],
+];
+
+function serves({ agent, parameters }: Resource, type: string): boolean {
+  if (type === 'lustre' && parameters.get('fstype') === 'lustre') return !parameters.get('device')?.includes(':/');
+  return serverAgents.some(([types, agents]) => types.test(type) && agents.test(agent));
+}
