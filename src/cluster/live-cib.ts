@@ -46,6 +46,8 @@ export interface LiveCib extends Constraints {
   readonly lockedTo: ReadonlyMap<string, string>;
   /** The time on the wall clock at which each resource was last started. */
   readonly startedAt: ReadonlyMap<string, Milliseconds>;
+  /** The failed starts and probes that nobody has cleaned up, each with its time on the wall clock. */
+  readonly failedStarts: readonly { readonly resource: string; readonly node: string; readonly at: Milliseconds }[];
   /** The nodes that have a history of operations. A fencing erases it until the node joins, but a shutdown does not. */
   readonly withHistory: ReadonlySet<string>;
 }
@@ -84,6 +86,7 @@ export function readLiveCib(text: string): LiveCib | undefined {
     permanentAttributes: valuesOf('name', named(named(all, 'nodes').flatMap(elementsWithin), 'nvpair')),
     inStandbyUntilReboot: valuesOf('uname', nodes.filter(hasTransientStandby)),
     failedProbes: operations.flatMap(asFailedProbe),
+    failedStarts: operations.flatMap(asFailedStart),
     lockedTo: new Map(nodes.flatMap(locksOn)),
     startedAt: new Map(times.toSorted(([, one], [, other]) => one - other)),
     withHistory: valuesOf('uname', nodes.filter(hasHistory)),
@@ -137,6 +140,14 @@ function operationsOn(state: Element): Operation[] {
   return named(elementsWithin(state), 'lrm_resource').flatMap(history =>
     history.children.map(result => ({ node: state.get('uname'), resource: withoutNumber(history.get('id')), result })),
   );
+}
+
+function asFailedStart(operation: Operation): LiveCib['failedStarts'] {
+  const { node, resource, result } = operation;
+  const isPending = result.get('op-status') === '-1';
+  const hasFailed = result.get('operation') === 'start' && result.get('rc-code') !== '0' && !isPending;
+  if (!hasFailed && asFailedProbe(operation).length === 0) return [];
+  return [{ resource, node, at: 1000 * Number(result.get('last-rc-change')) }];
 }
 
 function asFailedProbe({ node, resource, result }: Operation): Failure[] {

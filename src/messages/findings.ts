@@ -477,6 +477,14 @@ export const findings = {
     'A resource runs on another node, but this node could not take it over. It has failed here, or its agent, software or unit is missing.',
     'Fix the error, and then run `pcs resource cleanup NAME`. If the resource is never meant to run here, say so with a location constraint.',
   ),
+  'dependency-missing': warning(
+    'A resource that may run here needs a mount or a service from outside the cluster. The boot starts that unit, but it is not up now.',
+    'Start the unit. If it was missing when pacemaker started, add the line that `muster status` prints to the prerequisites.',
+  ),
+  'dependency-late': warning(
+    'A resource failed to start here while a mount or a service that it needs was not up yet. The next boot may fail in the same way.',
+    'Add the line that `muster status` prints to the prerequisites, and run `pcs resource cleanup NAME`.',
+  ),
   'node-unhealthy': warning(
     'A `#health` attribute of this node is red, so `node-health-strategy` keeps resources away from it.',
     'Repair what the attribute stands for. Its agent then sets it to green.',

@@ -19,7 +19,7 @@ import { isUp } from '../systemd/systemd.ts';
 import { inTime, type Inspection } from './inspection.ts';
 import type { BootFailure, BootUnit, LiveDaemon, StatusView } from './view.ts';
 
-type UnitsView = Pick<
+export type UnitsView = Pick<
   StatusView,
   'daemons' | 'finished' | 'cluster' | 'bootUnit' | 'obstacles' | 'choices' | 'failCounts' | 'dc'
 >;

@@ -14,9 +14,10 @@ import type { Report } from '../report/report.ts';
 import { isUp, SystemdError } from '../systemd/systemd.ts';
 import { failedUnits } from './failed-units.ts';
 import { healthOf } from './health.ts';
-import { inspectUnits, readFallbackNote } from './inspect-units.ts';
+import { inspectUnits, readFallbackNote, type UnitsView } from './inspect-units.ts';
 import type { Inspection } from './inspection.ts';
 import { readLiveRun, statePath } from './live-run.ts';
+import { inspectNeeds } from './needs/inspect-needs.ts';
 import { askNextBoot } from './next-boot.ts';
 import { load } from './node-files.ts';
 import type { Observer } from './observer.ts';
@@ -62,7 +63,7 @@ export async function inspectNode(
   const asking = caller.withPortsToLook(async ports => {
     const inspection = { caller, ports, signal, ...manner };
     const [units, rechecks, nextBoot, waiting] = await Promise.all([
-      inspectUnits(config, inspection),
+      inspectUnits(config, inspection).then(seen => withNeeds(seen, loaded, inspection)),
       ended && config ? recheck(ended, config, inspection) : [],
       config && !lastRun.running ? forecastIfRunning(config, inspection, forecast) : undefined,
       caller.bus === 'system' ? waitingUnits(ports) : [],
@@ -80,6 +81,17 @@ export async function inspectNode(
     const unseen = { daemons: [], finished: [], cluster: undefined, bootUnit: undefined, rechecks: [] };
     return { ...stored, ...unseen, obstacles, sawSystemd: false };
   });
+}
+
+/** Adds what the resources lack on a node that has joined its cluster. */
+async function withNeeds(
+  units: UnitsView,
+  { config, sources: [source] }: LoadResult,
+  inspection: Inspection,
+): Promise<UnitsView> {
+  const { isPrivileged, bus } = inspection.caller;
+  if (!config || !source || units.dc === undefined || !isPrivileged || bus === 'user') return units;
+  return { ...units, obstacles: await inspectNeeds({ config, source, obstacles: units.obstacles }, inspection) };
 }
 
 /** Adds what helps to understand a problem. A node that is OK is spared these questions. */

@@ -1,30 +1,26 @@
 /** Checks whether this node could run its resources after a reboot, when Pacemaker probes each of them again. */
 import { cibPath, type Resource } from '../../cluster/cib.ts';
-import { askCrmMon, askNodeName } from '../../cluster/crm-mon.ts';
-import { askLiveCib } from '../../cluster/live-cib.ts';
 import { shellQuote } from '../../lib/shell.ts';
 import { askOwner } from '../../outlook/owners.ts';
 import { clusterProvides } from '../cluster-provides.ts';
+import { findNeeds } from '../cluster/needs/find-needs.ts';
+import { isMissing, labelOf } from '../cluster/needs/need.ts';
+import { askScene, type LocalScene } from '../cluster/resources/ask-scene.ts';
 import { isInStandby } from '../cluster/resources/cluster-wide.ts';
-import { sceneOf, type Scene } from '../cluster/resources/scene.ts';
 import { isMeantFor } from '../cluster/resources/share.ts';
-import { alarm, withoutResource, type Result } from '../result.ts';
+import { alarm, withoutResource, type Doubt, type Result } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
 import { isExecutable, neededUnits, type NeededUnit } from './needed-units.ts';
 import { providerOf } from './shared-storage.ts';
 
 /** Returns undefined if the cluster is down here, or has no resources. */
-function clusterOf(node: BootNode): Promise<{ readonly scene: Scene; readonly name: string } | undefined> {
+function clusterOf(node: BootNode): Promise<LocalScene | undefined> {
   return node.once('cluster', async () => {
     const { ports, signal } = node;
     if (!(await node.cib())?.resources.length || !node.isClusterUp) return undefined;
-    const [view, cib, name] = await Promise.all([
-      askCrmMon(ports, signal),
-      askLiveCib(ports, signal),
-      askNodeName(ports, signal, 5000),
-    ]);
-    if ('reason' in view || cib === undefined || name === undefined) throw new Error('pacemaker does not answer');
-    return { scene: sceneOf(view, cib), name };
+    const cluster = await askScene(ports, signal);
+    if (cluster === undefined) throw new Error('pacemaker does not answer');
+    return cluster;
   });
 }
 
@@ -78,10 +74,19 @@ async function validate({ id, agent }: Resource, node: BootNode): Promise<Result
     ? (/ocf-exit-reason:(.*)/.exec(stdout + stderr)?.[1] ?? '')
     : 'the agent is missing or not executable';
   if (isUsable && !(await namesMissingSoftware(words, id, node))) return [];
+  const doubt = await doubtOfMount(id, node);
+  if (doubt) return [doubt];
   const remedy = `install it, and check that: ${argv.map(shellQuote).join(' ')}`;
   return [
     alarm('resource-not-installed', `${id} (${agent}) is not installed here: ${words}`, remedy, withoutResource(id)),
   ];
+}
+
+/** A file that a resource lacks proves nothing while one of its mounts is missing. */
+export async function doubtOfMount(id: string, node: BootNode): Promise<Doubt | undefined> {
+  const needs = await findNeeds(node, node.ports.systemd);
+  const missing = needs.find(need => need.mount !== undefined && need.requiredBy.includes(id) && isMissing(need));
+  return missing && { doubt: `${id} needs ${labelOf(missing)}, which is not mounted; see: muster status` };
 }
 
 /** An agent also says "not installed" for a lack of rights, and for a file on storage that another node has. */

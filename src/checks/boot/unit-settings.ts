@@ -7,7 +7,7 @@ import { isUp } from '../../systemd/systemd.ts';
 import { settingsIn, valuesOf } from '../../systemd/unit-text.ts';
 import { collect } from '../node-facts.ts';
 import { alarm, type Result } from '../result.ts';
-import { unitsForThisNode } from './agents.ts';
+import { doubtOfMount, unitsForThisNode } from './agents.ts';
 import type { BootNode } from './boot-node.ts';
 import { isExecutable, isPlainPath, startCommandsOf, type NeededUnit } from './needed-units.ts';
 import { providerOf } from './shared-storage.ts';
@@ -20,6 +20,8 @@ export async function checkUnitSettings(node: BootNode): Promise<Result[]> {
     const message = `${unit.name}${unit.requiredBy ? `, which ${unit.requiredBy} requires,` : ''} would not start: ${fault}`;
     // While the cluster is down, the file may lie on storage that is not there yet.
     if (!node.isClusterUp) return [{ doubt: message }];
+    const doubt = unit.resource === undefined ? undefined : await doubtOfMount(unit.resource, node);
+    if (doubt) return [doubt];
     return [
       alarm(
         'would-not-start',

@@ -53,7 +53,7 @@ export const commands: Readonly<Record<string, readonly string[]>> = {
   busctl: words('list'),
   coredumpctl: words('info'),
   journalctl: words(`
-    -p -t -1 -b -e -k -u --boot --dmesg --grep --identifier --lines --list-boots --no-pager --output --quiet --since --unit --vacuum-size
+    -p -t -1 -b -e -k -u --boot --dmesg --grep --identifier --lines --list-boots --no-pager --output --quiet --since --unit --until --vacuum-size
   `),
   systemctl: words(`
     cat daemon-reload disable edit emergency enable is-active is-enabled is-failed is-system-running isolate kill list-dependencies list-jobs

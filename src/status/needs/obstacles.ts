@@ -1,0 +1,179 @@
+/** Builds the warnings about units that resources need, and that are missing or came late. It does no I/O. */
+import { entryFor, isMissing, labelOf, lateUntil, type Need } from '../../checks/cluster/needs/need.ts';
+import type { LocalScene } from '../../checks/cluster/resources/ask-scene.ts';
+import { isMeantToStop } from '../../checks/cluster/resources/choices.ts';
+import { isInStandby } from '../../checks/cluster/resources/cluster-wide.ts';
+import { serviceNames, type WholeResource } from '../../checks/cluster/resources/resource-list.ts';
+import { factsOf, primariesOf } from '../../checks/cluster/resources/scene.ts';
+import { isMeantFor } from '../../checks/cluster/resources/share.ts';
+import type { FailedStart } from '../../cluster/failed-starts.ts';
+import { behindTheGate } from '../../config/behind-the-gate.ts';
+import type { Config } from '../../config/config.ts';
+import { uniqueNames } from '../../config/derived-name.ts';
+import { prerequisiteUnits, type PrerequisiteUnit } from '../../config/prerequisite-units.ts';
+import type { SourceText } from '../../config/source-text.ts';
+import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
+import { shellQuote } from '../../lib/shell.ts';
+import { clauses, joinNames } from '../../lib/text.ts';
+import type { Obstacle } from '../../messages/findings.ts';
+import { lineToAdd } from './line-to-add.ts';
+
+export interface NeedsQuestion {
+  readonly config: Config;
+  /** The main prerequisites file. */
+  readonly source: SourceText;
+  /** The obstacles that the other checks have found. */
+  readonly obstacles: readonly Obstacle[];
+}
+
+export interface NeedsContext extends NeedsQuestion, LocalScene {
+  /** Maps the units of the file to their real names, because the file may have an alias. */
+  readonly realNames: ReadonlyMap<string, string>;
+  /** When pacemaker started, on the monotonic clock. */
+  readonly startedAt: Milliseconds;
+  readonly failedStarts: readonly FailedStart[];
+}
+
+interface Problem {
+  readonly need: Need;
+  /** The resources that lack the unit now, or that failed before it came. */
+  readonly affected: readonly WholeResource[];
+  /** The resources that failed to start here while the unit was missing. */
+  readonly failed: readonly WholeResource[];
+}
+
+/** Puts these warnings before the other obstacles, whose cause they are. */
+export function explainNeeds(needs: readonly Need[], context: NeedsContext): Obstacle[] {
+  const problems = needs.map(need => problemOf(need, context)).filter(problem => isOpen(problem, context));
+  const explained = problems.flatMap(({ failed }) => failed);
+  const others = context.obstacles.map(obstacle => withKnownCause(obstacle, explained));
+
+  // The rolling reboot counts the nodes that cannot take a resource, so each node must name it only once.
+  const named = new Set(others.flatMap(({ notHere = [] }) => notHere.flat()));
+  const own = problems.map((problem): Obstacle => {
+    if (!isMissing(problem.need)) return cameLate(problem, context);
+    const unnamed = problem.affected.filter(({ id }) => !named.has(id));
+    for (const { id } of unnamed) named.add(id);
+    return { ...stillMissing(problem, context), notHere: serviceNames(unnamed) };
+  });
+  return [...own, ...others];
+}
+
+/** The CIB cuts its times to whole seconds. */
+const cibResolution: Milliseconds = 1000;
+
+function problemOf(need: Need, context: NeedsContext): Problem {
+  const { scene, name, startedAt, failedStarts } = context;
+  const until = lateUntil(need, startedAt) ?? -Infinity;
+  const meanwhile = failedStarts.filter(
+    ({ node, at }) => node === name && at > startedAt - cibResolution && at < until,
+  );
+  const isRequired = ({ id }: WholeResource) => need.requiredBy.includes(id);
+  const isGivenUp = isMissing(need) && !isStarting(need);
+
+  const users = scene.resources.filter(
+    resource => need.resources.includes(resource.id) && isWantedHere(resource, context),
+  );
+  const hindered = isGivenUp ? users.filter(isRequired) : users;
+  const failed = hindered.filter(({ names }) => meanwhile.some(({ resource }) => names.includes(resource)));
+  const lacking = isMissing(need) ? users.filter(isRequired) : [];
+  return { need, failed, affected: [...new Set([...failed, ...lacking])] };
+}
+
+const isStarting = ({ unit }: Need): boolean => unit.activeState === 'activating' || unit.job !== undefined;
+
+/** False if an administrator keeps the resource stopped, unmanaged or away from this node. */
+function isWantedHere(resource: WholeResource, { scene, name }: LocalScene): boolean {
+  const host = scene.hosts.find(node => node.name === name);
+  if (host === undefined || isInStandby(host) || host.maintenance || !isMeantFor(host, resource, scene)) return false;
+  if (resource.instances.some(({ managed }) => !managed)) return false;
+  if (factsOf(resource, scene.bans).some(({ node, id }) => node === name && id.startsWith('cli-'))) return false;
+
+  const chain = new Set([resource]);
+  for (const member of chain) for (const [primary] of primariesOf(member, scene)) chain.add(primary);
+  return ![...chain].some(member => isMeantToStop(member, scene));
+}
+
+/** A late unit stays a problem until the file waits for it and the failures are cleaned up. */
+function isOpen({ need, affected }: Problem, context: NeedsContext): boolean {
+  if (affected.length === 0) return false;
+  if (isMissing(need) || findInFile(need, context) === undefined) return true;
+  return context.obstacles.some(obstacle => isFailureOf(affected, obstacle));
+}
+
+function findInFile(need: Need, { config, realNames }: NeedsContext): PrerequisiteUnit | undefined {
+  const later = behindTheGate(config);
+  return prerequisiteUnits(config).find(
+    ({ unit, prerequisite }) => realNames.get(unit) === need.unit.id && !later.has(prerequisite.name),
+  );
+}
+
+function isFailureOf(resources: readonly WholeResource[], { code, notHere = [], unserved = [] }: Obstacle): boolean {
+  if (code !== 'resource-failed' && code !== 'resource-not-here') return false;
+  const names = [...notHere, ...unserved].flat();
+  return resources.some(({ id }) => names.includes(id));
+}
+
+/** Drops the advice to search the log for the cause. */
+function withKnownCause(obstacle: Obstacle, explained: readonly WholeResource[]): Obstacle {
+  if (!obstacle.command?.includes('cleanup') || !isFailureOf(explained, obstacle)) return obstacle;
+  return { ...obstacle, remedy: `let pacemaker try again: ${obstacle.command}` };
+}
+
+const warning = { severity: 'warning', blocks: false } as const;
+const idsOf = (resources: readonly WholeResource[]): string =>
+  joinNames(
+    resources.map(({ id }) => id),
+    3,
+  );
+
+function cameLate({ need, failed }: Problem, context: NeedsContext): Obstacle {
+  const { startedAt } = context;
+  const delay = formatDuration((lateUntil(need, startedAt) ?? startedAt) - startedAt);
+  return {
+    code: 'dependency-late',
+    ...warning,
+    effect: `${labelOf(need)} came too late for ${idsOf(failed)}`,
+    message: `${labelOf(need)} came up ${delay} after pacemaker, and ${idsOf(failed)} failed to start meanwhile`,
+    remedy: adviseOnFile(need, context),
+    command: 'muster status',
+  };
+}
+
+function stillMissing({ need, affected, failed }: Problem, context: NeedsContext): Obstacle {
+  const unit = shellQuote(need.unit.id);
+  const command = `systemctl ${isStarting(need) ? 'status' : 'start'} ${unit}`;
+  const repair = isStarting(need)
+    ? `wait for it, or see what it does: ${command}`
+    : `see why: journalctl -b -u ${unit}; start it: ${command}`;
+  const isSinceBoot = lateUntil(need, context.startedAt) !== undefined;
+  const consequence = failed.length > 0 ? `, and ${idsOf(failed)} failed to start without it` : '';
+  return {
+    code: 'dependency-missing',
+    ...warning,
+    effect: `this node lacks ${labelOf(need)} for ${idsOf(affected)}`,
+    message: `${need.unit.id} ${describeState(need)}${consequence}`,
+    remedy: clauses(repair, isSinceBoot ? adviseOnFile(need, context) : ''),
+    command,
+  };
+}
+
+function describeState(need: Need): string {
+  if (isStarting(need)) return 'is still starting';
+  return need.unit.activeState === 'failed' ? 'has failed' : `is ${need.unit.activeState}`;
+}
+
+function adviseOnFile(need: Need, context: NeedsContext): string {
+  const { config, source } = context;
+  const listed = findInFile(need, context);
+  if (listed === undefined) {
+    const entry = entryFor(need);
+    const name = uniqueNames(config.prerequisites.map(prerequisite => prerequisite.name))(entry.name);
+    return `for the next boot, ${lineToAdd({ ...entry, name }, source)}; check the file: muster plan`;
+  }
+
+  const { name } = listed.prerequisite;
+  if (!listed.started && need.unit.activeState === 'failed')
+    return `to let muster try again at boot, write the prerequisite ${name} with \`unit: ${need.unit.id}\` and \`start: true\``;
+  return `the file has it as ${name}, so see whether and how long this boot waited: muster report`;
+}
