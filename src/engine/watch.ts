@@ -149,6 +149,8 @@ export class Watch {
    */
   #unlessGivenUp(seen: Observation): Observation {
     if (this.prerequisite.required || !isBoot(this.#context) || !this.#condition.starts?.length) return seen;
+    // An entry with its own timeout says how long the further starts are worth waiting for.
+    if (this.prerequisite.timeout !== undefined && this.prerequisite.spec.kind === 'unit') return seen;
     if (seen.status === 'met') this.#failure = undefined;
     else if (seen.status === 'broken' || seen.reasonCode === 'started-again')
       this.#failure = { ...seen, status: 'broken' };

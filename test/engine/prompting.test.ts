@@ -185,6 +185,12 @@ describe('start: true at boot', () => {
       comes: [...starts(0, 3), ...bringsUp('5s', 'degraded')],
     },
     {
+      title: 'waits for further starts of an optional unit until its own timeout',
+      trigger: 'boot',
+      needs: { store: started({ starts: [fails, { takes: 120_000 }] }, { required: false, timeout: '5s' }) },
+      comes: [...starts(0, 3), ...bringsUp('5s', 'degraded')],
+    },
+    {
       title: 'does not wait for an optional combination with such a unit either',
       trigger: 'boot',
       needs: {
