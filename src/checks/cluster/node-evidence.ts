@@ -1,4 +1,5 @@
 /** Finds what this node knows beside a problem, without knowing any agent: its failed units and its earlier crashes. */
+import { isOfMuster } from '../../gate/units.ts';
 import { forThisNode, seeLastBoot } from '../../cluster/remedies.ts';
 import type { Config } from '../../config/config.ts';
 import { countCrashes } from '../../engine/guard.ts';
@@ -12,7 +13,7 @@ export async function otherFailedUnits(
   { systemd }: Pick<Ports, 'systemd'>,
 ): Promise<string[]> {
   const failed = await systemd.failedUnits();
-  return failed.filter(unit => !known.includes(unit) && !/^muster[-.]/.test(unit)).toSorted();
+  return failed.filter(unit => !known.includes(unit) && !isOfMuster(unit)).toSorted();
 }
 
 /** Describes a row of crashes. One alone is no row. */

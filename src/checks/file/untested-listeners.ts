@@ -1,7 +1,10 @@
 /** Finds services that are active before they listen, and whose port or socket no entry of the file tests. */
 import { behindTheGate } from '../../config/behind-the-gate.ts';
 import { asName, nameOfUnit, uniqueNames } from '../../config/derived-name.ts';
+import { lineToAdd } from '../../config/line-to-add.ts';
+import { defaultFile } from '../../config/load-config.ts';
 import { prerequisiteUnits, type PrerequisiteUnit } from '../../config/prerequisite-units.ts';
+import { decodeText } from '../../config/source-text.ts';
 import { serverOf } from '../../kinds/http.ts';
 import { readLinks } from '../../kinds/ip.ts';
 import { hostAndPort, readHostAndPort } from '../../kinds/network.ts';
@@ -97,9 +100,10 @@ async function describeUntested(
   const name = uniqueNames(config.prerequisites.map(entry => entry.name))(asName(`${nameOfUnit(unit)}-listens`));
   const limit = { timeout: writeDuration(prerequisite.timeout ?? config.deadline), required: false };
   const fields = { [test.kind]: test.address, ...(prerequisite.required ? {} : limit) };
-  const steps = [await Promise.resolve(`${name} ${JSON.stringify([fields, typeof saved])}`)]; // LINE
+  const [file = defaultFile] = config.sources;
+  const steps = [lineToAdd(name, fields, { file, text: (await saved.read(file, undefined, decodeText)) ?? '' })];
   if (behindTheGate(config).has(prerequisite.name))
-    steps.push(`add ${name} to each \`requires\` that has ${prerequisite.name}`);
+    steps.push(`name the new entry in each \`requires\` that has ${prerequisite.name}`);
   if (test.mayBeRandom) steps.unshift('make sure that this port is the same at each start');
 
   const message = `${unit} has Type=${type}, so it is active before it works. It listens on ${test.address}, but no entry waits for that`;

@@ -1,4 +1,5 @@
 /** Reads from the disk which units a boot starts, and their commands. systemd itself knows no line numbers. */
+import { isOfMuster } from '../../gate/units.ts';
 import { isUnitName } from '../../systemd/unit-name.ts';
 import { dropInsIn, foldersOf, pathsIn, placedSettings, type PlacedSetting } from '../../systemd/unit-text.ts';
 import type { Reader } from './reader.ts';
@@ -23,7 +24,6 @@ export interface BootUnits {
 /** Maps the names in the unit folders to their paths. */
 export type UnitPaths = ReadonlyMap<string, string>;
 
-const ownUnits = /^muster(-(gate|fallback|guard|unpark|catch-up|once|stop-order))?\.service$/;
 const maxUnits = 5000;
 
 export async function readBootUnits(paths: UnitPaths, reader: Reader): Promise<BootUnits> {
@@ -48,7 +48,7 @@ function foldersNamed(names: readonly string[], paths: UnitPaths): string[] {
 
 /** Returns undefined for a masked unit, and for muster's own. A generated unit has only its drop-ins. */
 export async function readSavedUnit(name: string, paths: UnitPaths, reader: Reader): Promise<SavedUnit | undefined> {
-  if (ownUnits.test(name) || !isUnitName(name)) return undefined;
+  if (isOfMuster(name) || !isUnitName(name)) return undefined;
   const template = name.replace(/@.*\./, '@.');
   const path = paths.get(name) ?? paths.get(template);
   if (path !== undefined && !(await reader.read(path))) return undefined;

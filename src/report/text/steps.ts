@@ -23,6 +23,13 @@ export function wrapSteps(first: string, advice: string, columns: number): strin
 const leastRoom = 40;
 
 function stepLines(step: AdviceStep, first: string, columns: number): string[] {
+  // An entry for the prerequisites file is pasted too, and YAML has no backslash that continues a line.
+  const [, lead, entry] = /^(.*:) `([^`]* \})`$/.exec(leadOf(step)) ?? [];
+  if (lead !== undefined && entry !== undefined) {
+    const indent = [widthOf(first) + 2, narrowIndent].find(width => width + widthOf(entry) <= columns) ?? 0;
+    return [...wrap(first, lead, columns), ' '.repeat(indent) + entry];
+  }
+
   const commands = step.commands.flatMap(command => commandLines(command, widthOf(first) + 2, columns));
   return [...wrap(first, leadOf(step), columns), ...commands];
 }

@@ -10,13 +10,13 @@ import type { FailedStart } from '../../cluster/failed-starts.ts';
 import { behindTheGate } from '../../config/behind-the-gate.ts';
 import type { Config } from '../../config/config.ts';
 import { uniqueNames } from '../../config/derived-name.ts';
+import { lineToAdd } from '../../config/line-to-add.ts';
 import { prerequisiteUnits, type PrerequisiteUnit } from '../../config/prerequisite-units.ts';
 import type { SourceText } from '../../config/source-text.ts';
-import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
+import { formatDuration, writeDuration, type Milliseconds } from '../../lib/duration.ts';
 import { shellQuote } from '../../lib/shell.ts';
 import { clauses, joinNames } from '../../lib/text.ts';
 import type { Obstacle } from '../../messages/findings.ts';
-import { lineToAdd } from './line-to-add.ts';
 
 export interface NeedsQuestion {
   readonly config: Config;
@@ -169,7 +169,8 @@ function adviseOnFile(need: Need, context: NeedsContext): string {
   if (listed === undefined) {
     const entry = entryFor(need);
     const name = uniqueNames(config.prerequisites.map(prerequisite => prerequisite.name))(entry.name);
-    return `for the next boot, ${lineToAdd({ ...entry, name }, source)}; check the file: muster plan`;
+    const fields = { ...entry.fields, timeout: writeDuration(entry.limit), required: false };
+    return `for the next boot, ${lineToAdd(name, fields, source)}; check the file: muster plan`;
   }
 
   const { name } = listed.prerequisite;

@@ -77,3 +77,9 @@ test.each<[string, string[]]>([
 ])('a message for 40 columns: %s', (line, folded) => {
   expect(foldLine(line, 40)).toEqual(folded);
 });
+
+test.each([80, 40])('an entry for the file stays on one line of its own, at %i columns', columns => {
+  const entry = 'srv-vms: { unit: srv-vms.mount, start: true, timeout: 2min, required: false }';
+  const lines = wrapSteps(first, `add under \`prerequisites:\`: \`${entry}\`; then: muster plan`, columns);
+  expect(lines.map(line => line.trim())).toContain(entry);
+});

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { awaitedUnits } from '../../../src/config/prerequisite-units.ts';
-import { readConfig } from '../../../src/config/read-config.ts';
-import { lineToAdd } from '../../../src/status/needs/line-to-add.ts';
+import { awaitedUnits } from '../../src/config/prerequisite-units.ts';
+import { readConfig } from '../../src/config/read-config.ts';
+import { lineToAdd } from '../../src/config/line-to-add.ts';
 
 const unit = String.raw`srv-my\x2ddata.mount`;
 
@@ -15,7 +15,7 @@ it.each([
   ['prerequisites: a.service', 'prerequisites:\n  - a.service\n  LINE'],
 ])('the line fits into %j', (before, after) => {
   const file = 'muster.yaml';
-  const advice = lineToAdd({ name: 'data', fields: { unit }, limit: 1000 }, { file, text: `version: 1\n${before}\n` });
+  const advice = lineToAdd('data', { unit }, { file, text: `version: 1\n${before}\n` });
   const line = advice.split('`').at(-2) ?? '';
   const { config } = readConfig([{ file, text: `version: 1\n${after.replace('LINE', line)}\n` }]);
   expect(awaitedUnits(config!)).toContain(unit);

@@ -1,13 +1,11 @@
 /** Words the line that adds a prerequisite, in the form that the administrator's file has. */
 import { isMap, isSeq } from 'yaml';
-import type { NeedEntry } from '../../checks/cluster/needs/need.ts';
-import { Source, type SourceText } from '../../config/source-text.ts';
-import { entryOf, isNothing, parseYaml } from '../../config/yaml.ts';
-import { writeDuration } from '../../lib/duration.ts';
-import { inOneLine } from '../../lib/yaml-line.ts';
+import { Source, type SourceText } from './source-text.ts';
+import { entryOf, isNothing, parseYaml } from './yaml.ts';
+import { inOneLine, type Value } from '../lib/yaml-line.ts';
 
-export function lineToAdd({ name, fields, limit }: NeedEntry, source: SourceText): string {
-  const item = inOneLine({ ...fields, timeout: writeDuration(limit), required: false });
+export function lineToAdd(name: string, fields: Value, source: SourceText): string {
+  const item = inOneLine(fields);
   const named = `${inOneLine(name)}: ${item}`;
   const root = parseYaml(new Source(source));
   const present = root === null || root === 'empty' ? undefined : entryOf(root, 'prerequisites')?.value;
