@@ -5,6 +5,7 @@ import { dropIn } from '../../lab/support/site.ts';
 export interface ScriptSite {
   readonly title: string;
   readonly service: string;
+  readonly exitsWhenIdle?: boolean;
   /** A shell command that succeeds once the service works. */
   readonly probe: string;
   /** The unit and the lines that make it late. By default, that is an ExecStartPre= of the service. */
@@ -13,7 +14,7 @@ export interface ScriptSite {
   readonly files: Readonly<Record<string, string>>;
   readonly setUp: string;
   /** The file and the line that muster has to name. */
-  readonly starter: readonly [file: string, line: number];
+  readonly starter: string;
 }
 
 /** The service is late for as long as this file exists. */
@@ -45,7 +46,7 @@ done
 `,
     },
     setUp: 'systemctl enable memcached cluster-start',
-    starter: ['/usr/local/sbin/cluster-start', 5],
+    starter: '/usr/local/sbin/cluster-start:5',
   },
   {
     title: 'rc.local runs pcs, after a forking service',
@@ -63,7 +64,7 @@ exit 0
 `,
     },
     setUp: 'systemctl enable nginx',
-    starter: ['/etc/rc.local', 5],
+    starter: '/etc/rc.local:5',
   },
   {
     title: "root's crontab runs a script with functions, after a oneshot",
@@ -84,11 +85,12 @@ start pcsd
 `,
     },
     setUp: `systemctl enable postgresql; echo '@reboot /root/bin/ha.sh >/var/log/ha.log 2>&1' | crontab -`,
-    starter: ['/var/spool/cron/crontabs/root', 4],
+    starter: '/root/bin/ha.sh:5',
   },
   {
     title: 'a unit has the commands itself, after a service that exits when it is idle',
     service: 'libvirtd.service',
+    exitsWhenIdle: true,
     probe: 'virt-admin --connect libvirtd:///system version',
     files: {
       '/etc/default/libvirtd': 'LIBVIRTD_ARGS="--timeout 3"\n',
@@ -101,7 +103,7 @@ ExecStop=/usr/bin/systemctl --no-block stop pacemaker.service corosync.service
 ${atBoot}`,
     },
     setUp: 'systemctl enable libvirtd ha-stack',
-    starter: [`${units}/ha-stack.service`, 5],
+    starter: `${units}/ha-stack.service:5`,
   },
   {
     title: 'a drop-in of a Type=notify service starts the cluster',
@@ -112,7 +114,7 @@ ${atBoot}`,
         '[Service]\nExecStartPost=+/bin/systemctl start pacemaker pcsd\n',
     },
     setUp: 'systemctl enable redis-server',
-    starter: [`${units}/redis-server.service.d/cluster.conf`, 2],
+    starter: `${units}/redis-server.service.d/cluster.conf:2`,
   },
   {
     title: 'a timer runs a Python program, after a service that only a client starts',
@@ -129,7 +131,7 @@ for name in ("corosync", "pacemaker", "pcsd"):
 `,
     },
     setUp: 'systemctl enable bring-up.timer',
-    starter: ['/opt/site/bring_up.py', 5],
+    starter: '/opt/site/bring_up.py:5',
   },
 ];
 
