@@ -21,7 +21,12 @@ export interface Cause extends Pick<FoundCause, 'code' | 'message'>, Repair {
  * A matcher, which looks for one cause of failure in the logs and tool output that muster has already collected.
  * Returns the proof, or undefined if the cause does not fit.
  */
-export type Find = (evidence: Case) => Sign | undefined;
+export type Find = (evidence: Collected) => Sign | undefined;
+
+export interface Collected extends Case {
+  /** Set if no ring has a carrier, as in `eth1 has no carrier`. */
+  readonly missingCarrier?: string | undefined;
+}
 
 interface Sign extends Pick<FoundCause, 'seen'> {
   /**

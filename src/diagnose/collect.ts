@@ -1,13 +1,15 @@
 /** Collects what an administrator would check after a failure. All checks run in parallel, bounded in time and size. */
-import type { Case, OutputEvidence, Question, UnitEvidence } from '../cluster/evidence.ts';
+import type { OutputEvidence, Question, UnitEvidence } from '../cluster/evidence.ts';
 import { linesOf, readLog, secondsOf, strayLinesCommand } from '../cluster/logs.ts';
 import { qdevice, sbds } from '../cluster/units.ts';
+import { findMissingCarrier } from '../kinds/ring-addresses.ts';
 import { timedOut, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { redact } from '../lib/redact.ts';
 import type { CommandResult, Ports } from '../ports.ts';
 import { quorumStatus } from '../services/corosync.ts';
 import type { UnitDetails } from '../systemd/systemd.ts';
+import type { Collected } from './cause.ts';
 
 /**
  * How long muster waits for systemd to report a unit's state after a failed start. Programs such as
@@ -47,14 +49,15 @@ interface Search extends Question {
  * Collects the states and logs of the cluster's units, and the output of tools such as crm_mon. It never rejects, but
  * records which tools did not answer.
  */
-export async function collectEvidence(ports: Ports, question: Question, signal: AbortSignal): Promise<Case> {
+export async function collectEvidence(ports: Ports, question: Question, signal: AbortSignal): Promise<Collected> {
   const { reason, reasonCode, culprit, services } = question;
   const search = { ...question, ports, signal };
   const names = [...services, ...companions.filter(unit => !services.includes(unit))];
-  const [units, toolOutputs, kernel] = await Promise.all([
+  const [units, toolOutputs, kernel, missingCarrier] = await Promise.all([
     Promise.all(names.map(unit => collectUnit(search, unit))),
     Promise.all(tools.map(argv => askTool(search, argv))),
     kernelLog(search),
+    findMissingCarrier(ports, signal),
   ]);
 
   const outputs = [...toolOutputs, ...kernel];
@@ -66,6 +69,7 @@ export async function collectEvidence(ports: Ports, question: Question, signal: 
     units: units.filter(unit => unit !== undefined),
     outputs,
     silent,
+    missingCarrier,
   };
 }
 

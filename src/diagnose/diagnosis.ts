@@ -2,10 +2,10 @@
  * Diagnoses a failed cluster start: collects unit states, logs and tool output, and finds the first known cause that
  * fits them.
  */
-import type { Case, Diagnosis, FoundCause, Question, Repair } from '../cluster/evidence.ts';
+import type { Diagnosis, FoundCause, Question, Repair } from '../cluster/evidence.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
-import { hitStartLimit, type Cause } from './cause.ts';
+import { hitStartLimit, type Cause, type Collected } from './cause.ts';
 import { corosyncCauses, keyCauses, quorumCauses } from './causes/corosync.ts';
 import { pacemakerCauses, pacemakerFileCauses, pacemakerRemoteCauses } from './causes/pacemaker.ts';
 import { companionCauses, pcsdCauses, systemdCauses } from './causes/services.ts';
@@ -37,7 +37,7 @@ export async function diagnose(ports: Ports, question: Question, signal: AbortSi
  * Returns the first known cause of failure that fits the collected logs and states, with its placeholders filled.
  * Returns undefined if none fits.
  */
-export function recognise(evidence: Case): (FoundCause & Repair) | undefined {
+export function recognise(evidence: Collected): (FoundCause & Repair) | undefined {
   const { culprit } = evidence;
   // If no unit or prerequisite is at fault, systemd itself failed, and none of the known causes covers that.
   if (culprit === '') return undefined;

@@ -153,6 +153,9 @@ interface Events {
    * not count towards the deadline.
    */
   'stack-paused': { delay: Milliseconds };
+  /** All prerequisites are met, but no ring has a carrier. muster waits for one, at most for `limit`. */
+  'carrier-awaited': { reason: string; limit: Milliseconds };
+  'carrier-wait-ended': { isTimeOver: boolean };
   /**
    * All prerequisites are met. muster now waits a random time of up to `stack.stagger`, so that nodes do not start
    * together.

@@ -66,6 +66,8 @@ export interface RunState {
   readonly gatePassedAt?: Milliseconds | undefined;
   /** The time at which the pause after a crash ends. */
   readonly pausedUntil?: Milliseconds;
+  /** Set while muster waits for the carrier of a ring. */
+  readonly carrierWait?: EventOf<'carrier-awaited'> | undefined;
   /** The time at which the random delay before the start (`stack.stagger`) ends. */
   readonly staggeredUntil?: Milliseconds | undefined;
   /** The time until which all services have to stay ready. */
@@ -150,6 +152,10 @@ function runChanges(state: RunState, event: RunEvent): Partial<RunState> {
       return { pausedUntil: at + event.delay };
     case 'deadline-renewed':
       return { renewedAt: at };
+    case 'carrier-awaited':
+      return { carrierWait: event };
+    case 'carrier-wait-ended':
+      return { carrierWait: undefined };
     case 'stack-staggered':
       return { staggeredUntil: at + event.delay };
     case 'stack-settling':

@@ -13,6 +13,7 @@ import { mostNamed } from '../lib/text.ts';
 import { isUp, type UnitState } from '../systemd/systemd.ts';
 import { whyNotLoaded } from '../systemd/failures.ts';
 import type { BootQueue } from './boot-queue.ts';
+import { CarrierWait } from './carrier-wait.ts';
 import { isBoot, leavesDaemonsOut, stackOf, type RunContext, type StackState } from './context.ts';
 import { doomOf } from './doomed-start.ts';
 import { failedBy, type Blocker, type Ending } from './ending.ts';
@@ -63,6 +64,7 @@ export class Waits {
   missing = new Set<string>();
   readonly #context: RunContext;
   readonly #peers: PeerFollower;
+  readonly #carrier: CarrierWait;
   /**
    * Set once the first wait for prerequisites has succeeded. A retry of corosync reuses its watcher of blocking systemd
    * jobs, and its list of the prerequisites that were not met.
@@ -87,6 +89,7 @@ export class Waits {
     this.stopOrders = stopOrders;
     this.watchlist = new Watchlist(context);
     this.#peers = new PeerFollower(context);
+    this.#carrier = new CarrierWait(context, this.watchlist);
   }
 
   /**
@@ -125,8 +128,8 @@ export class Waits {
   }
 
   /**
-   * Waits for the prerequisites, the pause after a crash, systemd's jobs ahead of the cluster, and the random delay
-   * `stack.stagger`. After any change it checks all of them again.
+   * Waits for the prerequisites, the pause after a crash, systemd's jobs ahead of the cluster, a ring's carrier, and
+   * the random delay `stack.stagger`. After any change it checks all of them again.
    */
   async #untilOpen(gate: Gate, began: Milliseconds): Promise<WaitResult | Reloaded> {
     const context = this.#context;
@@ -160,6 +163,13 @@ export class Waits {
         if (await gate.giveUp(isDeadline)) continue;
         if (isDeadline) return { is: 'ended', ending: await blockedEnding(context, jobs) };
         wokenAt = await gate.recheckDuring(this.#sleep(deadlineAt));
+        continue;
+      }
+
+      const carrierDelay = startAt === undefined && this.#carrier.delay(deadlineAt);
+      if (carrierDelay) {
+        await carrierDelay;
+        wokenAt = ports.clock.now();
         continue;
       }
 

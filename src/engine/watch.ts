@@ -164,7 +164,8 @@ export class Watch {
     // administrator may repair it. That ends once a service is requested.
     const mayBeRepaired = this.prerequisite.required && isRestarted(this.#context) && progress.isUntouched;
     const status = seen.status === 'broken' && mayBeRepaired ? 'unmet' : seen.status;
-    const isNews = status !== this.observation.status || this.#seen.at === -Infinity;
+    const hasCarrierChanged = seen.missingCarrier !== this.observation.missingCarrier;
+    const isNews = status !== this.observation.status || hasCarrierChanged || this.#seen.at === -Infinity;
 
     this.#seen = { observation: { ...seen, status }, at };
     if (status === 'met') {
@@ -185,11 +186,12 @@ export class Watch {
   }
 
   reportObservation(): void {
-    const { status, reason, hint } = this.observation;
+    const { status, reason, hint, missingCarrier } = this.observation;
     const { observation: last, at } = this.#reported;
     const now = this.#context.ports.clock.now();
     if (this.hushed || (status === last.status && reason === last.reason && hint === last.hint)) return;
-    if (status === 'met' && last.status === 'met' && now - at < detailsEvery) return;
+    const isDetail = status === 'met' && last.status === 'met' && missingCarrier === last.missingCarrier;
+    if (isDetail && now - at < detailsEvery) return;
     this.#reported = { observation: this.observation, at: now };
     this.#context.emit({ type: 'prerequisite-observed', name: this.name, status, reason, ...withHint(hint) });
   }

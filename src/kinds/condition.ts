@@ -28,6 +28,8 @@ export interface Observation {
   readonly hint?: string;
   /** A machine-readable code for the reason. It is set only where other code must recognise that reason. */
   readonly reasonCode?: ReasonCode | undefined;
+  /** A met `corosync-config` sets this if no ring has a carrier, as in `eth1 has no carrier`. */
+  readonly missingCarrier?: string;
 }
 
 const observing =

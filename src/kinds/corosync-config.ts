@@ -13,6 +13,7 @@ import { bindNetworks, clusterNodes, corosyncConfPath, usualConf } from '../clus
 import { corosync } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
+import { clauses } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
 import { lastChangeOf, wallTimeOf } from '../outlook/changes.ts';
 import { atLeastOf, lost, notKnown, returns, unlessLost, type Outlook, type RunningNode } from '../outlook/outlook.ts';
@@ -21,7 +22,7 @@ import { met, polledKind, unmet, type Observation, type PartSpec } from './condi
 import { testConfig } from './corosync-test.ts';
 import { isInNetwork, linksNow, localLinks, readLinks } from './ip.ts';
 import { addressesOf, nodeByHostname, onChange, watchConf } from './peers.ts';
-import { checkRingAddresses, ringHint } from './ring-addresses.ts';
+import { checkRingAddresses, describeMissingCarrier, resolveRings, ringHint } from './ring-addresses.ts';
 
 interface Settings {
   readonly 'corosync-config': 'valid';
@@ -104,11 +105,20 @@ function createCheck({ mayStayUnproved }: Settings, ports: Ports): (signal: Abor
       seen = met(`corosync.conf could not be checked, but corosync starts anyway: ${tested.reason}`, tested.hint);
     if (!('links' in reading) || (seen.status !== 'met' && !mayLackRing)) return seen;
 
-    const missingRing = await checkRingAddresses(reading.links, text, ports, signal);
-    if (missingRing === undefined) return seen;
-    if (tested.status !== 'met') return missingRing;
-    return { ...missingRing, reason: `${path} is valid, but ${missingRing.reason}` };
+    const rings = await resolveRings(text, ports, signal);
+    const missingCarrier = describeMissingCarrier(reading.links, rings);
+    const missingRing = await checkRingAddresses(reading.links, rings, ports, signal);
+    if (missingRing === undefined) return withMissingCarrier(seen, missingCarrier);
+
+    // An IPv6 address stays unusable until its interface has a carrier.
+    const reason = clauses(missingRing.reason, missingCarrier);
+    return { ...missingRing, reason: tested.status === 'met' ? `${path} is valid, but ${reason}` : reason };
   };
+}
+
+function withMissingCarrier(seen: Observation, missingCarrier: string | undefined): Observation {
+  if (missingCarrier === undefined || seen.status !== 'met') return seen;
+  return { ...seen, reason: `${seen.reason}, but ${missingCarrier}`, missingCarrier };
 }
 
 /**

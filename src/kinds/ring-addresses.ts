@@ -1,15 +1,16 @@
 /**
- * Checks whether the ring addresses that corosync.conf gives to this node exist on its network interfaces. muster finds
- * this node in the file by its host name, or else by a local address.
+ * Checks whether the ring addresses that corosync.conf gives to this node exist on its network interfaces, and
+ * whether those have a carrier. muster finds this node in the file by its host name, or else by a local address.
  */
-import { bindNetworks, clusterNodes, confSections } from '../cluster/corosync-conf.ts';
+import { bindNetworks, clusterNodes, confSections, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { correctHosts } from '../cluster/remedies.ts';
+import { scope, timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
-import { shortList } from '../lib/text.ts';
+import { joinNames, shortList } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
 import { unmet, type Observation } from './condition.ts';
-import { familyOf, isInNetwork, isUsable, type Link, type LinkAddress } from './ip.ts';
+import { familyOf, isInNetwork, isUsable, readLinks, type Link, type LinkAddress } from './ip.ts';
 import { addressesOf, nodeByHostname } from './peers.ts';
 
 /** A ring address as corosync.conf writes it, and the addresses that it resolves to. */
@@ -25,36 +26,86 @@ interface Ring {
 const nameTimeout: Milliseconds = 30_000;
 const endsWithout = 'without it, corosync 2 would exit at once; bring the address up, or correct corosync.conf';
 
+/** The nodes of corosync.conf that may be this one, each with its rings. */
+interface OwnRings {
+  /** The text of corosync.conf. */
+  readonly text: string;
+  readonly nodeCount: number;
+  /** True if a node has this host name. It is then the only candidate. */
+  readonly isNamed: boolean;
+  readonly candidates: readonly (readonly Ring[])[];
+}
+
+export async function resolveRings(text: string, ports: Ports, signal: AbortSignal): Promise<OwnRings> {
+  const ringOf = async (name: string): Promise<Ring> => ({
+    name,
+    answers: await addressesOf(name, nameTimeout, ports, signal),
+  });
+
+  const nodes = clusterNodes(text);
+  const named = await nodeByHostname(nodes, ports);
+  // If no node in corosync.conf has this host name, every node is a candidate, because corosync then finds its own by a
+  // local address.
+  const candidates = await Promise.all((named ? [named] : nodes).map(node => Promise.all(node.addresses.map(ringOf))));
+  return { text, nodeCount: nodes.length, isNamed: named !== undefined, candidates };
+}
+
+/**
+ * Names the interfaces of the rings if none of them has a carrier. Returns undefined for a node without peers, and if
+ * muster cannot tell. The kernel derives the carrier of a bridge, a bond or a VLAN from the interfaces below it.
+ */
+export function describeMissingCarrier(
+  links: readonly Link[],
+  { nodeCount, candidates }: OwnRings,
+): string | undefined {
+  const linksOf = (rings: readonly Ring[]): Link[] => {
+    const wanted = rings.flatMap(({ answers }) => answers);
+    return links.filter(({ up, addresses }) => up && addresses.some(({ local }) => wanted.includes(local)));
+  };
+  const own = candidates.filter(rings => linksOf(rings).length > 0).flat();
+  if (nodeCount < 2 || own.length === 0 || own.some(({ answers }) => answers.length === 0)) return undefined;
+
+  const ringLinks = linksOf(own);
+  if (ringLinks.some(({ carrier }) => carrier)) return undefined;
+  return `${joinNames(ringLinks.map(({ name }) => name))} ${ringLinks.length === 1 ? 'has' : 'have'} no carrier`;
+}
+
+const diagnosisLimit: Milliseconds = 1500;
+
+/** Reads the node for {@link describeMissingCarrier}. It never rejects, because it only adds to a diagnosis. */
+export async function findMissingCarrier(ports: Ports, signal: AbortSignal): Promise<string | undefined> {
+  using asking = scope(signal);
+  const ask = async (): Promise<string | undefined> => {
+    const reading = await readLinks(ports, asking.signal);
+    if ('problem' in reading || reading.links.every(({ up, carrier }) => carrier || !up)) return undefined;
+    const text = (await readCorosyncConf(ports.files)) ?? '';
+    return describeMissingCarrier(reading.links, await resolveRings(text, ports, asking.signal));
+  };
+
+  const [answer] = await Promise.allSettled([within(ask(), diagnosisLimit, ports.clock, signal)]);
+  return answer.status === 'fulfilled' && answer.value !== timedOut ? answer.value : undefined;
+}
+
 /**
  * Reports the ring addresses that this node lacks. Returns undefined if it has what its corosync needs, or if that is
  * unknown. corosync 3 starts with one of its ring addresses, corosync 2 only with all.
  */
 export async function checkRingAddresses(
   links: readonly Link[],
-  text: string,
+  { text, nodeCount, isNamed, candidates }: OwnRings,
   ports: Ports,
   signal: AbortSignal,
 ): Promise<Observation | undefined> {
   const usable = links.flatMap(({ up, addresses }) => (up ? addresses.filter(isUsable) : []));
-  const nodes = clusterNodes(text);
-  if (nodes.length === 0) return checkBindAddresses(usable, text, ports, signal);
+  if (nodeCount === 0) return checkBindAddresses(usable, text, ports, signal);
 
   const isHere = (address: string | undefined) => usable.some(({ local }) => local === address);
-  const ringOf = async (name: string): Promise<Ring> => ({
-    name,
-    answers: await addressesOf(name, nameTimeout, ports, signal),
-  });
-
-  const named = await nodeByHostname(nodes, ports);
-  // If no node in corosync.conf has this host name, every node is a candidate, because corosync then finds its own by a
-  // local address.
-  const candidates = await Promise.all((named ? [named] : nodes).map(node => Promise.all(node.addresses.map(ringOf))));
   const usual = addressChoice(text, false);
   if (candidates.some(rings => rings.length > 0 && rings.map(usual).every(isHere))) return undefined;
 
   // If no node in corosync.conf has this host name, a ring name that does not resolve may belong to this node. muster
   // then cannot tell which address to expect, so it reports none as missing.
-  if (named === undefined && candidates.flat().some(({ answers }) => answers.length === 0)) return undefined;
+  if (!isNamed && candidates.flat().some(({ answers }) => answers.length === 0)) return undefined;
 
   const isOld = await isCorosync2(ports, signal);
   const taken = addressChoice(text, isOld);
@@ -67,13 +118,13 @@ export async function checkRingAddresses(
 
   // A cluster of one node may use a loopback ring address such as 127.0.1.1. No interface lists it, but corosync starts
   // with it and has no peers to reach.
-  if (nodes.length === 1 && wanted.every(isLoopback)) return undefined;
+  if (nodeCount === 1 && wanted.every(isLoopback)) return undefined;
 
   const shown = missing.map(ring =>
     canonicalAddress(ring.name) === undefined ? `${ring.name} (${taken(ring) ?? 'does not resolve'})` : ring.name,
   );
   const reason =
-    named || own
+    isNamed || own
       ? `no interface has the ring address of this node: ${shown.join(' or ')}`
       : `no interface has one of the ring addresses in corosync.conf: ${shortList(shown)}`;
   if (wanted.every(isLoopback))

@@ -114,7 +114,13 @@ export function lookOf(kind: Phase, failed: boolean): Bar['look'] {
   return alike[kind] ?? 'pause';
 }
 
-const alike: { [Kind in Phase]?: Bar['look'] } = { queue: 'queued', requires: 'wait', lost: 'late', settle: 'stable' };
+const alike: { [Kind in Phase]?: Bar['look'] } = {
+  queue: 'queued',
+  requires: 'wait',
+  carrier: 'wait',
+  lost: 'late',
+  settle: 'stable',
+};
 
 const mostMoments = 12;
 const mostLogLines = 20;

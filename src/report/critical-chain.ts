@@ -256,8 +256,11 @@ function delayAfter(event: RecordedEvent, allMet: Moment): Cause | undefined {
   const { type } = event;
   if (type === 'gate-blocked' && event.jobs.length > 0) return { kind: 'queue', words: queueWords(event.jobs) };
   if (type === 'stack-paused' && event.at + event.delay > allMet.at) return { kind: 'pause' };
+  if (type === 'carrier-awaited') return { kind: 'carrier', words: event.reason };
   if (type === 'stack-staggered') return { kind: 'stagger' };
-  return type === 'gate-blocked' || type === 'gate-passed' || type === 'stack-retry' ? { kind: 'gate' } : undefined;
+  return ['gate-blocked', 'carrier-wait-ended', 'gate-passed', 'stack-retry'].includes(type)
+    ? { kind: 'gate' }
+    : undefined;
 }
 
 function lastBefore({ events }: Walk, type: RecordedEvent['type'], { index }: Moment): Moment | undefined {

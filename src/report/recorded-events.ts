@@ -48,6 +48,8 @@ const eventSchema = z.discriminatedUnion('type', [
   event('prerequisite-skipped', { name: text, reason: text }),
   event('gate-blocked', { jobs: names }),
   event('stack-paused', { delay: z.number() }),
+  event('carrier-awaited', { reason: text }),
+  event('carrier-wait-ended', { isTimeOver: z.boolean() }),
   event('stack-staggered', { delay: z.number() }),
   event('gate-passed', {}),
   event('service-found-active', { unit: text }),

@@ -1,5 +1,6 @@
 /** Evidence of causes that a container cannot have: watchdogs, kernel modules, the OOM killer, fencing hardware. */
 import type { Case, OutputEvidence, UnitEvidence } from '../../src/cluster/evidence.ts';
+import type { Collected } from '../../src/diagnose/cause.ts';
 import { digest } from '../../src/diagnose/collect.ts';
 
 export function unit(name: string, changed: Partial<UnitEvidence> = {}): UnitEvidence {
@@ -45,7 +46,7 @@ const corosyncFailed = (changed: Partial<UnitEvidence>) =>
   evidence({ culprit: 'corosync.service', units: [unit('corosync', { ...failed, ...changed })] });
 
 /** By the code that has to be recognised. The lines are those of the programs' sources. */
-export const simulated: Readonly<Record<string, Case>> = {
+export const simulated: Readonly<Record<string, Collected>> = {
   'sbd-watchdog': sbd(
     "error: watchdog_init_fd: Seems as if '/dev/watchdog' isn't a valid watchdog-device: No such file or directory",
   ),
@@ -149,6 +150,7 @@ export const simulated: Readonly<Record<string, Case>> = {
       output('ip -brief address', ['lo  UNKNOWN  127.0.0.1/8', 'host0@if3  UP  10.77.0.111/24']),
     ],
   }),
+  'ring-no-carrier': { ...evidence({ reasonCode: 'waits-for-all' }), missingCarrier: 'host0 has no carrier' },
   'quorum-lost': evidence({
     culprit: 'corosync.service',
     reasonCode: 'not-quorate',

@@ -5,6 +5,7 @@ import { clusterNodes, nodeNamed } from '../../src/cluster/corosync-conf.ts';
 function ringAddressesByName(conf: string, hostname: string): readonly string[] {
   return nodeNamed(hostname, clusterNodes(conf))?.addresses ?? [];
 }
+import { findMissingCarrier } from '../../src/kinds/ring-addresses.ts';
 import { conditionOf } from '../../src/kinds/spec.ts';
 import { specOf } from './support/explain.ts';
 import { createWorld, polling, record } from './support/world.ts';
@@ -94,5 +95,42 @@ describe('corosync-config with a valid file', () => {
     ['another host name, and a name that may be its own does not resolve', 'web1', ['192.0.2.1'], 'met'],
   ])('%s', async (_title, hostname, addresses, status) => {
     expect((await lookAt(hostname, addresses)).status).toBe(status);
+  });
+});
+
+describe('the missing carrier', () => {
+  const dead = (address: string) => ({ up: true, carrier: false, addresses: [address] });
+  const live = (address: string) => ({ ...dead(address), carrier: true });
+  const [ring0, ring1] = ['10.77.0.11', '10.78.0.11'];
+  type Links = Record<string, ReturnType<typeof dead>>;
+
+  function find(hostname: string, links: Links, text = conf): Promise<string | undefined> {
+    const world = createWorld();
+    world.network.setName('n2-ring', ['10.77.0.12']);
+    world.network.setName('n3', 'unknown');
+    world.files.put('/proc/sys/kernel/hostname', { text: hostname });
+    world.files.put('/etc/corosync/corosync.conf', { text });
+    for (const [name, link] of Object.entries(links)) world.links.set(name, link);
+    return world.clock.run(findMissingCarrier(world, new AbortController().signal));
+  }
+
+  it.each<[string, string, Links, string]>([
+    ['both rings lack one', 'n1', { eth1: dead(ring0), bond0: dead(ring1) }, 'eth1 and bond0 have no carrier'],
+    ['the other ring has no address yet', 'n1', { eth1: dead(ring0), eth2: live('192.0.2.1') }, 'eth1 has no carrier'],
+    ['the ring is given by name', 'n2', { eth1: dead('10.77.0.12') }, 'eth1 has no carrier'],
+    ['corosync finds its node by the address', 'web1', { eth1: dead(ring0) }, 'eth1 has no carrier'],
+  ])('is named if %s', async (_, hostname, links, reason) => {
+    expect(await find(hostname, links)).toBe(reason);
+  });
+
+  it.each<[string, Links, string]>([
+    ['one ring has a carrier', { eth1: dead(ring0), eth2: live(ring1) }, conf],
+    ['the ring address is on lo', { lo: live(ring0), eth1: dead('192.0.2.1') }, conf],
+    ['one link of a mesh has a carrier', { eth1: dead(ring0), eth2: live(ring0) }, conf],
+    ['the name of the other ring does not resolve', { eth1: dead(ring0) }, conf.replace(ring1, 'n3')],
+    ['the node has no peers', { eth1: dead(ring0) }, `nodelist {\nnode {\nring0_addr: ${ring0}\n}\n}\n`],
+    ['corosync.conf lists no nodes', { eth1: dead(ring0) }, 'totem {\n}\n'],
+  ])('is not named if %s', async (_, links, text) => {
+    expect(await find('n1', links, text)).toBeUndefined();
   });
 });

@@ -2,7 +2,9 @@
 import { clusterNodes, confSections, quorumOptions, readCorosyncConf, usualConf } from '../../cluster/corosync-conf.ts';
 import type { CrmView } from '../../cluster/crm-mon.ts';
 import { corosync } from '../../cluster/units.ts';
+import { checkCarrier } from '../../kinds/links.ts';
 import { probe } from '../../kinds/peers.ts';
+import { findMissingCarrier } from '../../kinds/ring-addresses.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isLoopback } from '../../lib/ip-address.ts';
 import { shellQuote } from '../../lib/shell.ts';
@@ -35,6 +37,8 @@ interface Scene {
   readonly view: CrmView | undefined;
   readonly peers: readonly Peer[];
   readonly conf: string;
+  /** Set if no ring has a carrier, as in `eth1 has no carrier`. */
+  readonly missingCarrier?: string | undefined;
 }
 
 /**
@@ -94,7 +98,11 @@ async function searchPeers(
 
   const waits = !votes.isQuorateNow && (await waitsForAll(ports, signal));
   const known = { ...seen, waits, conf: (await readCorosyncConf(ports.files).catch(() => undefined)) ?? '' };
-  const obstacle = membershipObstacle({ ...known, peers: await askPeers(known, ports, signal) });
+  const [peers, missingCarrier] = await Promise.all([
+    askPeers(known, ports, signal),
+    findMissingCarrier(ports, signal),
+  ]);
+  const obstacle = membershipObstacle({ ...known, peers, missingCarrier });
   return obstacle && withCause(obstacle, ports, signal);
 }
 
@@ -264,13 +272,23 @@ function fenced({ votes, waits, peers }: Scene): Found | undefined {
   return { code: 'peer-fenced', effect: `quorum still needs ${namesOf(peers)}`, message, remedy };
 }
 
-function silent({ peers, view, conf }: Scene): Found {
+function silent({ peers, view, conf, missingCarrier }: Scene): Found {
   const open = peers.filter(({ isProvenOff }) => !isProvenOff);
   const names = namesOf(open) || 'the other nodes';
   const canFence = open.length > 0 && cutsPower(view);
   const byDevice = `fence first: ${fence(open)} && muster status; if that fails`;
+  const afterwards = `this node then continues by itself; for a node that is gone for good${canFence ? `, ${byDevice}` : ''}: muster explain peer-silent`;
+  if (missingCarrier !== undefined) {
+    return {
+      code: 'peer-silent',
+      effect: `${missingCarrier}, and this node waits for ${names}`,
+      message: `${missingCarrier}, so this node cannot reach ${names}`,
+      remedy: `${checkCarrier}: ip -brief link; if the cable leads straight to a peer, start that node; ${afterwards}`,
+    };
+  }
+
   const message = `there is no answer from ${names}, and muster cannot tell a node that is off from one that is cut off`;
-  const remedy = `start ${names}, or repair the network and the firewall (UDP ${portsOf(conf)}); this node then continues by itself; for a node that is gone for good${canFence ? `, ${byDevice}` : ''}: muster explain peer-silent`;
+  const remedy = `start ${names}, or repair the network and the firewall (UDP ${portsOf(conf)}); ${afterwards}`;
   return { code: 'peer-silent', effect: `this node waits for ${names}`, message, remedy };
 }
 

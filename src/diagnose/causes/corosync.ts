@@ -21,6 +21,7 @@ import {
   unless,
   when,
   endsWithoutQuorum,
+  type Collected,
   type Find,
 } from '../cause.ts';
 
@@ -262,6 +263,14 @@ export const quorumCauses = causes(ofCluster, {
       'find out what removed it: ip -brief address; journalctl -b -u NetworkManager -u systemd-networkd | tail -30; configure {address} again',
     find: when(notTogether, lostAddress),
   },
+  'ring-no-carrier': {
+    message: 'no ring is connected, because {reason}',
+    effect: 'corosync is running but cannot reach its peers',
+    remedy:
+      'check the cable, the switch port or the lower interface: ip -brief link; if the cable leads straight to a peer, start that node; this node then joins by itself; if a peer is gone for good: muster explain peer-silent',
+    rerun: 'none',
+    find: when(endsWithoutQuorum, unless(peerConnected, noCarrier)),
+  },
   'waiting-for-peers': {
     message: 'this node waits until it has seen all other nodes once (wait_for_all)',
     effect: 'it runs no resources until then, which is correct, because it cannot know what its peers are running',
@@ -303,6 +312,10 @@ export const quorumCauses = causes(ofCluster, {
     find: starved,
   },
 });
+
+function noCarrier({ missingCarrier: reason }: Collected): ReturnType<Find> {
+  return reason === undefined ? undefined : { seen: `ip address: ${reason}`, words: { reason } };
+}
 
 function lostAddress(evidence: Evidence): ReturnType<Find> {
   const links = outputOf(evidence, 'corosync-cfgtool')?.lines ?? [];

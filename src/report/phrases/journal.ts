@@ -311,6 +311,10 @@ function runLines(event: WholeRunEvent, before: RunState, after: RunState): Line
       return [{ level: 'info', text: gatePassedWords(after) }];
     case 'stack-paused':
       return say('info', `${phases.pause}: the cluster starts in ${formatDuration(event.delay)} at the earliest`);
+    case 'carrier-awaited':
+      return say('info', `${phases.carrier}, at most ${formatDuration(event.limit)}: ${event.reason}`);
+    case 'carrier-wait-ended':
+      return carrierLines(event, before);
     case 'stack-staggered':
       return say('info', `all prerequisites are met; ${phases.stagger}: ${formatDuration(event.delay)}`);
     case 'stack-settling':
@@ -342,6 +346,13 @@ function runLines(event: WholeRunEvent, before: RunState, after: RunState): Line
       return sayWithAdvice(level, `${word} after ${took}: ${reason || outcomeMeaning[outcome]}`, advice);
     }
   }
+}
+
+function carrierLines({ at, isTimeOver }: EventOf<'carrier-wait-ended'>, { carrierWait }: RunState): Line[] {
+  if (!carrierWait) return [];
+  const took = formatDuration(at - carrierWait.at);
+  if (isTimeOver) return say('warning', `${carrierWait.reason} after ${took}, so muster continues without one`);
+  return say('info', `the wait for a carrier has ended after ${took}`);
 }
 
 function loneCorosyncWords({ state, detail }: EventOf<'lone-corosync'>): string {

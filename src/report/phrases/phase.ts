@@ -14,6 +14,7 @@ export const phases = {
   gate: 'last check before the start',
   queue: 'waiting for systemd jobs that come first',
   pause: 'pause after a crash or fencing (rejoin)',
+  carrier: 'waiting for a ring',
   stagger: 'random delay before the start (stagger)',
   requires: 'waiting for its prerequisites',
   queued: 'start queued in systemd',
@@ -43,7 +44,7 @@ export function queueWords(jobs: readonly string[]): string {
 export function phaseName({ name, kind }: { readonly name: string; readonly kind: Phase }): string {
   if (name !== '') return name;
   if (kind === 'queue') return 'systemd';
-  return ['pause', 'stagger', 'settle', 'held'].includes(kind) ? kind : 'muster';
+  return ['pause', 'carrier', 'stagger', 'settle', 'held'].includes(kind) ? kind : 'muster';
 }
 
 /** True if corosync waits for this prerequisite, and not only a later service. */

@@ -76,6 +76,7 @@ export function waitHead(state: RunState, now: Milliseconds, isNarrow: boolean):
   if (run?.trigger === 'boot' && (!isOnlyOptional || run.attempt)) {
     const whole = formatDuration(sinceBoot(state, now));
     if (isNarrow) return `${met}/${prerequisites.size} met, ${whole}`;
+    if (state.carrierWait && unmet.length === 0) return `Waiting ${whole}: ${met} of ${prerequisites.size} met`;
     const rest = isOnlyOptional ? remaining(deadlineOf(state), now) : `, ${noLimit}`;
     return `Waiting ${whole}${rest}: ${met} of ${prerequisites.size} met`;
   }
@@ -98,10 +99,12 @@ export function startHead({ services, waitEndedAt, run }: RunState, now: Millise
 
 /** Says what delays the start although all prerequisites are met. Returns an empty string if nothing does. */
 export function holdUpWords(
-  { at, pausedUntil = 0, staggeredUntil, gateBlockedBy }: RunState,
+  { at, pausedUntil = 0, carrierWait, staggeredUntil, gateBlockedBy }: RunState,
   now?: Milliseconds,
 ): string {
   if ((now ?? at) < pausedUntil) return `${phases.pause}${remaining(pausedUntil, now)}`;
+  if (carrierWait)
+    return `${phases.carrier}${remaining(carrierWait.at + carrierWait.limit, now)}: ${carrierWait.reason}`;
   if (staggeredUntil !== undefined) return `${phases.stagger}${remaining(staggeredUntil, now)}`;
   return gateBlockedBy.length > 0 ? queueWords(gateBlockedBy) : '';
 }

@@ -21,6 +21,7 @@ interface Situation {
   /** What corosync-cmapctl says about the members that corosync has seen. */
   readonly runtime?: string;
   readonly log?: string;
+  readonly carrier?: boolean;
 }
 
 function quorumText(members: number, expected: number, quorum: number): string {
@@ -40,6 +41,7 @@ async function obstaclesIn(situation: Situation): Promise<Obstacle[]> {
   files.put(usualConf, { text: conf });
   for (const peer of [n2, n3]) network.set(`${peer}:2224`, alive.includes(peer) ? 'refused' : 'silent');
   network.setName('n2', [n2]);
+  host.links.set('host0', { up: true, carrier: situation.carrier ?? true, addresses: ['10.77.0.11'] });
 
   commands.answer(['corosync-quorumtool', '-s', '-i'], () => ({
     stdout: quorumText(members[Math.min(Math.floor(clock.now() / 1000), members.length - 1)] ?? 1, expected, quorum),
@@ -250,4 +252,11 @@ test('probes the ring address of a peer, and not its name, if corosync.conf has 
     .replace(n2, n3);
   const view = viewOf({ shown: '', states: ['', 'online="false"'] });
   expect(await codesIn({ conf, view, alive: [n3] })).toEqual(['peer-unseen']);
+});
+
+test('a lone node names the interface without a carrier, and keeps the way out for a dead peer', async () => {
+  const [obstacle] = await obstaclesIn({ carrier: false });
+  expect(obstacle?.code).toBe('peer-silent');
+  expect(obstacle?.message).toMatch(/^host0 has no carrier, so this node cannot reach n2 and n3/);
+  expect(obstacle?.remedy).toMatch(/^check the cable.* muster explain peer-silent$/);
 });

@@ -224,6 +224,8 @@ const atAnyTime: readonly RunEvent['type'][] = [
   'gate-blocked',
   'deadline-renewed',
   'stack-paused',
+  'carrier-awaited',
+  'carrier-wait-ended',
   'stack-staggered',
   'stack-settling',
   'cluster-observed',

@@ -237,6 +237,7 @@ export const rows: readonly Row[] = [
   ['ring-families-differ', [onAll(edit('s/ring0_addr: 10.77.0.1/ring0_addr: n/')), 'echo fd00:77::11 n1 >>/etc/hosts'],
     [['add `ip_version: ipv4`', onAll(`${edit('s/^totem {/&\\nip_version: ipv4/')}`)], ['on all nodes', peerRuns]], { nodes: 2, ...checked }],
   ['ring-address-lost', [start, lab => lab.node('n1').delAddress(), peerRuns], [['configure 10.77.0.11 again', lab => lab.node('n1').addAddress()]], { nodes: 2, ...quorate }],
+  ['ring-no-carrier', [peerRuns, lab => lab.node('n1').cut()], [['check the cable', lab => lab.node('n1').heal()]], { nodes: 2, ...quorate, shows: /NO-CARRIER/ }],
   ['waiting-for-peers', [], [['start', peerRuns]], { nodes: 2, ...quorate }],
   ['peers-unreachable', [peerRuns, lab => lab.node('n2').cut()], [['the switch', lab => lab.node('n2').heal()]], { nodes: 3, ...quorate, shows: /disconnected/ }],
   ['quorum-lost', peerRuns, [['start the cluster there: muster up', on('n3', 'muster up')]], { nodes: 4, ...quorate }],
