@@ -9,7 +9,9 @@ import type { Milliseconds } from '../../lib/duration.ts';
 import { millisecondsOf } from '../../lib/iso-time.ts';
 import { lastChangeOf } from '../../outlook/changes.ts';
 import type { RunningNode } from '../../outlook/outlook.ts';
-import type { Report } from '../../report/report.ts';
+import { bootOf } from '../../report/boot-so-far.ts';
+import type { Report, ReportedPrerequisite } from '../../report/report.ts';
+import { wholeBoot } from '../../report/whole-boot.ts';
 import { isUp } from '../../systemd/systemd.ts';
 import { look, type NodeFacts } from '../node-facts.ts';
 
@@ -62,6 +64,13 @@ export async function bootNodeOf(question: BootQuestion): Promise<BootNode> {
  */
 const unattended: Milliseconds = 120_000;
 
+/** Returns how long the boot has waited for one prerequisite, in all its runs together. */
+function waitedInBoot({ name, waitedMs }: ReportedPrerequisite, run: Report): Milliseconds {
+  const waits = bootOf(run)?.waits.filter(wait => wait.kind === 'prerequisite' && wait.name === name) ?? [];
+  const total = waits.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
+  return Math.max(waitedMs, total);
+}
+
 /** Reports up to version 0.3.0 have no quotes around the arguments of a command. */
 const withoutQuotes = (text: string): string => text.replaceAll(/'\\''|'/g, '');
 
@@ -74,9 +83,9 @@ export function seenBy({ name, spec, implicit }: Prerequisite, node: BootNode): 
 
     if (run === undefined || then === undefined) return 'never';
     if (then.state !== 'met') return 'missed';
-    if (run.attempt !== null || then.waitedMs > unattended) return 'late';
+    if (waitedInBoot(then, run) > unattended) return 'late';
     const changes = dependsOn.map(path => node.once(`change of ${path}`, () => lastChangeOf(path, node.ports.files)));
-    return Math.max(0, ...(await Promise.all(changes))) > millisecondsOf(run.startedAt) ? 'changed' : 'met';
+    return Math.max(0, ...(await Promise.all(changes))) > millisecondsOf(wholeBoot(run).startedAt) ? 'changed' : 'met';
   }
 
   return { ...node, name, toRemove: implicit ? '' : `remove ${name} from the prerequisites`, lastBoot };

@@ -44,17 +44,19 @@ describe('the last boot', () => {
     };
   }
 
+  function secondAttempt(missed: string, triedMs: number): Report {
+    return { ...bootWith({ name: 'it' }), attempt: { number: 2, triedMs, last: `late: ${missed}` } };
+  }
+
   it.each<[string, string, Report | undefined]>([
     ['left no report', 'never', undefined],
     ['waited for something else under that name', 'never', bootWith({ text: 'path /srv/old' })],
     ['skipped the prerequisite', 'missed', bootWith({ state: 'skipped' })],
     ['waited two minutes for it', 'met', bootWith({ waitedMs: 120_000 })],
     ['waited longer for it', 'late', bootWith({ waitedMs: 120_001 })],
-    [
-      'got it only in a later run',
-      'late',
-      { ...bootWith({}), attempt: { number: 2, triedMs: 600_000, last: 'gave up' } },
-    ],
+    ['waited ten minutes for it in an earlier run', 'late', secondAttempt('it', 600_000)],
+    ['waited half a minute for it in an earlier run', 'met', secondAttempt('it', 30_000)],
+    ['waited ten minutes for something else', 'met', secondAttempt('other', 600_000)],
   ])('that %s counts as %s', async (_, fared, run) => {
     expect(await (await nodeOf(data, () => Promise.resolve(run))).lastBoot([])).toBe(fared);
   });
