@@ -24,6 +24,7 @@ import { renderJson, type Report } from '../report/report.ts';
 import { renderRuns, runsDocument } from '../report/runs.ts';
 import { renderText } from '../report/text/report.ts';
 import { foldLine } from '../report/text/steps.ts';
+import { advanced } from '../report/to-report.ts';
 import { wholeBoot } from '../report/whole-boot.ts';
 import { readLiveRun, type LiveRun } from '../status/live-run.ts';
 import { misplaced, wrongValue, type Call } from './context.ts';
@@ -39,8 +40,7 @@ export async function report(call: ReportCall): Promise<number> {
   expectCompatibleOptions(call);
 
   const live = await readLiveRun(call);
-  if (live?.running && asksForPresent(call))
-    showReport(call, { ...live.report, durationMs: live.report.durationMs + live.running.sinceWritten });
+  if (live?.running && asksForPresent(call)) showReport(call, advanced(live.report, live.running.sinceWritten));
   else showKept(call, await readKept(call, live));
   return exitStatus.success;
 }

@@ -9,8 +9,9 @@ import { timedOut } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { joinNames } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
-import { bootOf, startedWithoutMuster } from '../report/boot-so-far.ts';
+import { bootOf } from '../report/boot-so-far.ts';
 import type { StateDocument } from '../report/state-file.ts';
+import { startedWithoutMuster } from '../report/wait-ending.ts';
 import type { Operator } from './operator.ts';
 
 /**

@@ -7,15 +7,16 @@ import { gateUnit } from '../gate/units.ts';
 import { abandonedLockspace } from '../cluster/dlm.ts';
 import { behindTheCluster, corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import { timedOut, untilAborted, within } from '../lib/async.ts';
-import { shellQuote } from '../lib/shell.ts';
 import { clauses, listing } from '../lib/text.ts';
 import { isUp, SystemdError } from '../systemd/systemd.ts';
 import { unmetKernelCondition, whyKeptByKernel } from '../systemd/failures.ts';
 import { warnIfGivenUpTooSoon, warnIfMetAfterBoot } from './boot-notes.ts';
 import type { BootQueue } from './boot-queue.ts';
 import { isBoot, leavesDaemonsOut, stackOf, unitsOf, warn, type RunContext, type StackState } from './context.ts';
-import { endsWell, seeMissing, type Ending, type Inquiry } from './ending.ts';
+import { endsWell, type Ending, type Inquiry } from './ending.ts';
+import type { OutsideStart } from './event.ts';
 import { heldAsDisabled, watchJobsAhead } from './gate.ts';
+import { degradedWithout, startedOutside, warnOfUnmet, whenStarted } from './outside-start.ts';
 import { heldByGuard } from './rejoin.ts';
 import { namesLeftOut, startInOrder } from './start-in-order.ts';
 import { rollBack } from './stop-in-order.ts';
@@ -157,7 +158,7 @@ async function waitAndStart(context: RunContext, inquiry: Inquiry, waits: Waits)
   const stack = stackOf(context);
   // The cluster is already up, so checking the node's set-up for problems now delays no start.
   if (stack === 'running' && !context.recover) void inquiry.findings(progress.facts);
-  if (stack !== 'down') return await continueAtOnce(context, waits, stack);
+  if (stack !== 'down') return await continueAtOnce(context, waits, stack, whenStarted(context));
 
   const asking = Promise.all([watchJobsAhead(context, queue), stopOrders.heed()]);
   const answers = await within(asking, context.config.deadline, ports.clock, stop.signal);
@@ -170,7 +171,7 @@ async function waitAndStart(context: RunContext, inquiry: Inquiry, waits: Waits)
     case 'ended':
       return wait.ending;
     case 'started-elsewhere':
-      return await continueAtOnce(context, waits, wait.stack);
+      return await continueAtOnce(context, waits, wait.stack, 'during-wait');
     case 'open':
       break;
   }
@@ -202,9 +203,15 @@ function warnOfUnproved(context: RunContext, { watchlist }: Waits): void {
  * The cluster or corosync alone is already running, so the run does not wait. It checks the prerequisites once for the
  * report, starts in order what is down, and verifies every service.
  */
-async function continueAtOnce(context: RunContext, waits: Waits, stack: StackState): Promise<Ending> {
+async function continueAtOnce(
+  context: RunContext,
+  waits: Waits,
+  stack: StackState,
+  when: OutsideStart,
+): Promise<Ending> {
   const { config, dryRun } = context;
   context.orders.accept([]);
+  context.emit({ type: 'stack-found', when });
   if (stack === 'corosync-alone' && !context.recover) {
     const message = `${corosync} was already running without pacemaker, so this node votes and its peers may fence it. muster started pacemaker at once, without waiting`;
     const remedy =
@@ -212,30 +219,17 @@ async function continueAtOnce(context: RunContext, waits: Waits, stack: StackSta
     warn(context, 'corosync-alone', message, remedy);
   }
 
-  const checking = waits.watchlist.lookOnce(waits.awaitedBy(dryRun ? [] : config.services));
+  const skipReason = when === 'during-wait' ? startedOutside : 'not waited for, because the cluster is already running';
+  const checking = waits.watchlist.lookOnce(waits.awaitedBy(dryRun ? [] : config.services), skipReason);
   if (dryRun) {
     const outcome = namesLeftOut(context).length > 0 ? 'degraded' : 'ready';
     const reason = 'dry run: the cluster is already running; muster up would start what is down';
-    return degradedWithout(context, { outcome, reason, advice: '' }, await checking);
+    return degradedWithout(context, { outcome, reason, advice: '' }, when, await checking);
   }
 
   const [unmet, ending] = await Promise.all([checking, startInOrder(context, waits)]);
-  for (const name of unmet) {
-    const message = `prerequisite ${name} is not met, but the cluster was already running: ${waits.watchlist.observationOf(name).reason}`;
-    const remedy = `restore it, or remove it from the prerequisites file; see: muster check ${shellQuote(name)}`;
-    warn(context, 'unmet-while-up', message, remedy);
-  }
-  return degradedWithout(context, ending, unmet);
-}
-
-/** Changes a good outcome to `degraded` if the cluster runs although some prerequisites are not met. */
-function degradedWithout({ config }: RunContext, ending: Ending, unmet: readonly string[]): Ending {
-  const kinds = new Map(config.prerequisites.map(({ name, spec }) => [name, spec.kind]));
-  // Ignore a failed check of corosync.conf, because a running corosync has already read a valid configuration.
-  const missing = unmet.filter(name => kinds.get(name) !== 'corosync-config');
-  if (missing.length === 0 || !endsWell(ending)) return ending;
-  const reason = clauses(ending.reason, listing('missing:', missing));
-  return { ...ending, outcome: 'degraded', reason, advice: clauses(ending.advice, seeMissing(missing)) };
+  warnOfUnmet(context, waits.watchlist, when, unmet);
+  return degradedWithout(context, ending, when, unmet);
 }
 
 function dryRunEnding(context: RunContext, waits: Waits): Ending {

@@ -83,6 +83,12 @@ export interface BootWait {
   readonly toMs: Milliseconds;
 }
 
+/**
+ * When the cluster was started: while muster waited, or before the first run of muster.service. `earlier` is any other
+ * start before this run, which may have been muster's own.
+ */
+export type OutsideStart = 'during-wait' | 'before-muster' | 'earlier';
+
 /** The reason why muster did not ask systemd to start a service. */
 export type SkipCause = 'earlier-service' | 'requires' | 'outcome' | 'stopped' | 'dry-run';
 
@@ -166,6 +172,8 @@ interface Events {
    * begin.
    */
   'gate-passed': object;
+  /** The cluster runs or starts without a request of this run, so the run does not wait before corosync. */
+  'stack-found': { when: OutsideStart };
   /** The service runs, but this run did not start it. */
   'service-found-active': { unit: string; limit?: Milliseconds };
   'service-requested': AttemptOf;

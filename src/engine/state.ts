@@ -64,6 +64,8 @@ export interface RunState {
   /** The time at which the deadline last began anew in a long wait at boot. */
   readonly renewedAt?: Milliseconds | undefined;
   readonly gatePassedAt?: Milliseconds | undefined;
+  /** True if the cluster was started without this run. */
+  readonly isStackFound?: boolean;
   /** The time at which the pause after a crash ends. */
   readonly pausedUntil?: Milliseconds;
   /** Set while muster waits for the carrier of a ring. */
@@ -148,6 +150,8 @@ function runChanges(state: RunState, event: RunEvent): Partial<RunState> {
       return { gateBlockedBy: event.jobs };
     case 'gate-passed':
       return { gatePassedAt: at, gateBlockedBy: [], staggeredUntil: undefined, waitEndedAt };
+    case 'stack-found':
+      return { isStackFound: true, gateBlockedBy: [], carrierWait: undefined, staggeredUntil: undefined };
     case 'stack-paused':
       return { pausedUntil: at + event.delay };
     case 'deadline-renewed':
@@ -217,7 +221,10 @@ function reloaded({ run, prerequisites: rows }: RunState, event: EventOf<'config
   const anew = new Set([...event.added, ...event.changed]);
   const now = prerequisites.map(planned => {
     const row = rows.get(planned.name);
-    return row && !anew.has(planned.name) ? { ...row, planned } : plannedPrerequisite(planned, event.at);
+    if (row && !anew.has(planned.name)) return { ...row, planned };
+    const fresh = plannedPrerequisite(planned, event.at);
+    const isAwaited = row?.status === 'watched' || row?.status === 'lost';
+    return isAwaited ? { ...fresh, firstWatchedAt: waitBeginOf(row) } : fresh;
   });
   const names = new Set(prerequisites.map(({ name }) => name));
   const gone = rows.rows().filter(row => !names.has(row.planned.name));
@@ -256,6 +263,8 @@ export interface PrerequisiteState {
   /** The time of the last change of `status`. */
   readonly since: Milliseconds;
   readonly watchedAt?: Milliseconds;
+  /** The first check before an edit of the unmet prerequisite. The edit restarts its timeout, but not its wait. */
+  readonly firstWatchedAt?: Milliseconds | undefined;
   /** The time at which the prerequisite was last met. It stays set if the prerequisite becomes unmet again. */
   readonly metAt?: Milliseconds;
   readonly lost: number;
@@ -265,6 +274,10 @@ export interface PrerequisiteState {
   readonly limit?: 'timeout' | 'deadline' | 'peers' | undefined;
   readonly skipReason: string;
   readonly told: Throttle;
+}
+
+export function waitBeginOf({ firstWatchedAt, watchedAt }: PrerequisiteState): Milliseconds | undefined {
+  return firstWatchedAt ?? watchedAt;
 }
 
 /** Limits how often muster reports a prerequisite that flaps, or whose reason for being unmet keeps changing. */

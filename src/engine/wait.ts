@@ -166,7 +166,7 @@ export class Waits {
         continue;
       }
 
-      const carrierDelay = startAt === undefined && this.#carrier.delay(deadlineAt);
+      const carrierDelay = this.#carrier.delay(deadlineAt);
       if (carrierDelay) {
         await carrierDelay;
         wokenAt = ports.clock.now();

@@ -238,7 +238,7 @@ export class Watch {
     return freshFor !== undefined && (this.#context.ports.clock.now() - this.#seen.at > freshFor || isSingle);
   }
 
-  async lookOnce(turn: Promise<void>): Promise<void> {
+  async lookOnce(turn: Promise<void>, skipReason: string): Promise<void> {
     const { emit, stop } = this.#context;
     if (this.watchedAt === undefined) emit({ type: 'prerequisite-watched', name: this.name });
     // Check the prerequisite now if it has no result yet, which includes a first check that was aborted.
@@ -246,9 +246,8 @@ export class Watch {
       await turn;
       this.#observe(await this.#condition.look(stop.signal));
     }
-    const reason = 'not waited for, because the cluster is already running';
     if (this.observation.status === 'met') this.reportStatus({ is: 'holds' });
-    else emit({ type: 'prerequisite-skipped', name: this.name, reason });
+    else emit({ type: 'prerequisite-skipped', name: this.name, reason: skipReason });
   }
 
   leaveOut(left: { readonly reason: string; readonly by?: string }): void {

@@ -166,12 +166,12 @@ export class Watchlist {
    * Checks the prerequisites only once, because the cluster is already up, and returns the unmet ones. It leaves out
    * the `awaited` ones, which later services need and muster continues to watch.
    */
-  async lookOnce(awaited: ReadonlySet<string>): Promise<string[]> {
+  async lookOnce(awaited: ReadonlySet<string>, skipReason: string): Promise<string[]> {
     const others = this.#where(watch => !awaited.has(watch.name) && !watch.isLeftOut);
     Watch.end(others);
     // Delay these checks by one turn of the event loop, so that the services are started and verified first.
     const turn = this.#context.ports.clock.sleep(0, this.#context.stop.signal);
-    await Promise.all([turn, ...others.map(watch => watch.lookOnce(turn))]);
+    await Promise.all([turn, ...others.map(watch => watch.lookOnce(turn, skipReason))]);
     return others.filter(({ observation }) => observation.status !== 'met').map(({ name }) => name);
   }
 

@@ -16,8 +16,10 @@ export const outcomes = {
   },
   degraded: {
     exit: exitStatus.success,
-    cause: 'The cluster works. An optional prerequisite or service is missing, or was skipped on request.',
-    remedy: '`muster report` names what is missing. `muster check NAME` checks it again.',
+    cause:
+      'The cluster works. An optional prerequisite or service is missing, or was skipped on request. Or the cluster runs without a required prerequisite, for example because a script has started it.',
+    remedy:
+      '`muster report` names what is missing. `muster check NAME` checks it again, and `muster plan` looks for start scripts.',
   },
   held: {
     exit: exitStatus.held,

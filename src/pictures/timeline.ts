@@ -178,19 +178,25 @@ function longestWords(chain: readonly ChainSegment[], until: Milliseconds): stri
   return `${present(first.name, formatDuration(first.took), part).join(', ')} of the time: ${first.words}`;
 }
 
+function* eventMoments(events: Spans['events']): Iterable<Timeline['moments'][number]> {
+  const stops = new Map(Object.entries(stopMeaning));
+  for (const event of events) {
+    const { at, type } = event;
+    if (type === 'gate-passed') yield { at, look: 'gate', words: `start allowed, ${formatDuration(at)}` };
+    if (type === 'stack-found' && event.when === 'during-wait')
+      yield { at, look: 'event', words: 'started by something else' };
+    if (type === 'stack-retry') yield { at, look: 'event', words: `attempt ${event.attempt} of the stack` };
+    if (type === 'config-reloaded') yield { at, look: 'event', words: 'file read again' };
+    if (type === 'stop-requested') yield { at, look: 'event', words: stops.get(event.cause) ?? event.cause };
+  }
+}
+
 function* momentsOf(report: Report, { events, end }: Spans): Iterable<Timeline['moments'][number]> {
   const wait = gateWaitOf(report);
   if (wait?.optional.length)
     yield { at: wait.requiredAt, look: 'gate', words: timed('required met, ', wait.requiredAt) };
 
-  const stops = new Map(Object.entries(stopMeaning));
-  for (const event of events) {
-    const { at, type } = event;
-    if (type === 'gate-passed') yield { at, look: 'gate', words: `start allowed, ${formatDuration(at)}` };
-    if (type === 'stack-retry') yield { at, look: 'event', words: `attempt ${event.attempt} of the stack` };
-    if (type === 'config-reloaded') yield { at, look: 'event', words: 'file read again' };
-    if (type === 'stop-requested') yield { at, look: 'event', words: stops.get(event.cause) ?? event.cause };
-  }
+  yield* eventMoments(events);
 
   const late = events.filter(event => event.type === 'prerequisite-late');
   // If other systemd jobs made the run miss its deadline, no event of a late prerequisite gives the time. The chart

@@ -2,23 +2,21 @@
  * Adds up the runs of a boot. Each run hands the sum to the next one, so the sum needs neither the stored runs, of which
  * only some are kept, nor the wall clock, which may jump.
  */
-import { clusterDaemons } from '../cluster/units.ts';
 import { restartStatus } from '../engine/ending.ts';
 import type { BootSoFar, BootWait } from '../engine/event.ts';
 import { guardUnit } from '../engine/guard.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { clauses, joinNames, listing, mostNamed } from '../lib/text.ts';
+import { isForCorosync, settledAt, shortestWait } from './phrases/phase.ts';
 import { logRemover } from './private-logs.ts';
 import type { Report, ReportedPrerequisite } from './report.ts';
+import { endingOf, isSettled } from './wait-ending.ts';
 
-/** A wait that a run has seen to its end counts only from this length on, so that slow checks do not count as waits. */
+/** A prerequisite that passed its first check counts only from this length on, so that a slow check is no wait. */
 const longWait: Milliseconds = 60_000;
 /** A command that takes over from muster.service begins within this time. After a longer pause, nobody was waiting. */
 const handOver: Milliseconds = 10_000;
 /** A boot may flap for weeks, so only this many of its longest waits are handed on. */
 const mostWaits = 50;
-
-export const startedWithoutMuster = 'somebody started the cluster without waiting, as with systemctl start';
 
 /** Returns what the boot had done before this run. Reports of 0.1.0 to 0.3.0 have only the time and the last outcome. */
 export function earlierOf({ earlier, attempt, prerequisites }: Report): BootSoFar | undefined {
@@ -54,7 +52,8 @@ export function bootOf(report: Report, pause: Milliseconds = 0): BootSoFar | und
     (all, row) => withPrerequisite(all, row, report, { began, until: halt ? end : tookMs }),
     earlier?.waits ?? [],
   );
-  const all = halt ? withHalt(waits, { ...halt, fromMs: end, toMs: tookMs }, began) : waits;
+  const optional = isOver ? optionalWaits(report, began) : [];
+  const all = halt ? withHalt(waits, { ...halt, fromMs: end, toMs: tookMs }, began) : [...waits, ...optional];
   return { tookMs, isOver, waits: longestOnly(all), endedBy: endingOf(report, earlier) };
 }
 
@@ -68,14 +67,39 @@ function withPrerequisite(
 ): readonly BootWait[] {
   const { name, required, seen, watchedMs, waitedMs } = row;
   const open = waits.find(one => one.kind === 'prerequisite' && one.name === name && one.toMs >= began);
-  const isMissing = !isSettled(row);
-  const isCause = required && seen !== null && (isMissing || waitedMs >= longWait);
+  // An edit may have made the prerequisite optional, and its timeout then ends the wait.
+  const isMissing = required ? !isSettled(row) : row.state === 'unmet';
+  const isCause = required && seen !== null && (isMissing || hasDelayed(row, events));
   if (!open && !isCause) return waits;
 
   const watched = began + (watchedMs ?? 0);
   const times = { fromMs: open?.fromMs ?? watched, toMs: isMissing ? until : watched + waitedMs };
   const detail = reasonOf(row, events, open?.detail);
   return [...waits.filter(one => one !== open), { kind: 'prerequisite', name, detail, ...times }];
+}
+
+function hasDelayed(row: ReportedPrerequisite, events: Report['events']): boolean {
+  const { name, waitedMs } = row;
+  if (waitedMs < shortestWait) return false;
+  const wasUp = events.some(event => event.type === 'stack-found' && event.when !== 'during-wait');
+  if (wasUp && isForCorosync(row)) return false;
+
+  const first = events.filter(event => event.type === 'prerequisite-observed').find(event => event.name === name);
+  return waitedMs >= longWait || first?.status !== 'met';
+}
+
+/** An optional prerequisite delays the boot only in the run that starts the cluster, and only after the required ones. */
+function optionalWaits({ prerequisites, events }: Report, began: Milliseconds): BootWait[] {
+  const rows = prerequisites.filter(isForCorosync);
+  const requiredAt = Math.max(0, ...rows.filter(({ required }) => required).map(settledAt));
+  const later = rows.filter(row => settledAt(row) - requiredAt >= shortestWait && hasDelayed(row, events));
+  return later.map(row => ({
+    kind: 'prerequisite',
+    name: row.name,
+    detail: reasonOf(row, events),
+    fromMs: began + Math.max(requiredAt, row.watchedMs ?? 0),
+    toMs: began + settledAt(row),
+  }));
 }
 
 /** The last reason before a prerequisite is met, such as `is starting`, shows only the recovery and not the cause. */
@@ -116,41 +140,4 @@ function withHalt(waits: readonly BootWait[], halt: BootWait, began: Millisecond
 function longestOnly(waits: readonly BootWait[]): BootWait[] {
   const longestFirst = waits.toSorted((one, other) => other.toMs - other.fromMs - (one.toMs - one.fromMs));
   return longestFirst.slice(0, mostWaits).sort((one, other) => one.fromMs - other.fromMs);
-}
-
-/**
- * Says what ended the boot's wait. The text is empty while the wait goes on, and if a first attempt ended it without
- * anybody's help.
- */
-function endingOf(report: Report, earlier: BootSoFar | undefined): string {
-  const { gateMs, services, events, trigger } = report;
-  const daemons = services.filter(({ unit }) => clusterDaemons.includes(unit));
-  const isStarted = daemons.some(({ foundActive, requestedMs }) => foundActive || requestedMs !== null);
-  const isWaiting = report.prerequisites.some(row => row.required && row.seen !== null && !isSettled(row));
-  if ((gateMs === null && !isStarted) || isWaiting) return '';
-
-  const skips = events.filter(event => event.type === 'prerequisite-skipped');
-  const byHand = skips.flatMap(({ name, by, reason }) => (by === undefined ? [] : `${name} was skipped: ${reason}`));
-  const skipped = clauses(...byHand.slice(0, mostNamed));
-  if (gateMs === null) return earlier || skips.length > 0 ? startedWithoutMuster : '';
-  if (trigger === 'manual') return clauses('somebody ran muster up', skipped);
-  return skipped || (earlier ? endingAfter(earlier, report) : '');
-}
-
-function isSettled({ state }: ReportedPrerequisite): boolean {
-  return state === 'met' || state === 'skipped';
-}
-
-function endingAfter({ waits, tookMs }: BootSoFar, { prerequisites, events }: Report): string {
-  const open = waits.filter(({ toMs }) => toMs >= tookMs);
-  if (open.some(({ kind }) => kind === 'held')) return 'somebody released the node with muster release';
-  if (open.some(({ kind }) => kind !== 'prerequisite')) return 'somebody started muster.service again';
-
-  const names = open.map(({ name }) => name);
-  const changed = events.flatMap(event => (event.type === 'config-reloaded' ? event.changed : []));
-  const met = prerequisites.filter(({ name, state }) => state === 'met' && !changed.includes(name));
-  const edited = names.filter(name => !met.some(one => one.name === name));
-  if (edited.length > 0) return listing('somebody edited the file for', edited);
-  if (names.length === 0) return 'muster continued by itself';
-  return `${joinNames(names, mostNamed)} ${names.length === 1 ? 'was' : 'were'} met, and muster continued by itself`;
 }

@@ -258,7 +258,7 @@ function delayAfter(event: RecordedEvent, allMet: Moment): Cause | undefined {
   if (type === 'stack-paused' && event.at + event.delay > allMet.at) return { kind: 'pause' };
   if (type === 'carrier-awaited') return { kind: 'carrier', words: event.reason };
   if (type === 'stack-staggered') return { kind: 'stagger' };
-  return ['gate-blocked', 'carrier-wait-ended', 'gate-passed', 'stack-retry'].includes(type)
+  return ['gate-blocked', 'carrier-wait-ended', 'gate-passed', 'stack-found', 'stack-retry'].includes(type)
     ? { kind: 'gate' }
     : undefined;
 }

@@ -29,7 +29,7 @@ export function longestWait(report: Report): ReportedPrerequisite | undefined {
   const decisive = report.prerequisites.filter(one => one.required && (one.state === 'late' || one.state === 'broken'));
   const least = (decisive.length > 0 ? undefined : queueWait(report)) ?? shortest;
   return (decisive.length > 0 ? decisive : report.prerequisites)
-    .filter(({ state, waitedMs }) => state !== 'skipped' && waitedMs >= least)
+    .filter(({ waitedMs }) => waitedMs >= least)
     .sort((one, other) => other.waitedMs - one.waitedMs)[0];
 }
 

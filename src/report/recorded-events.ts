@@ -51,6 +51,7 @@ const eventSchema = z.discriminatedUnion('type', [
   event('carrier-awaited', { reason: text }),
   event('carrier-wait-ended', { isTimeOver: z.boolean() }),
   event('stack-staggered', { delay: z.number() }),
+  event('stack-found', { when: text }),
   event('gate-passed', {}),
   event('service-found-active', { unit: text }),
   event('service-requested', { unit: text, attempt: z.number() }),

@@ -76,7 +76,7 @@ export function spanWords(span: Span, required = true): string {
 
 function unmetWords({ end, wasLost, words }: Span, required: boolean): string {
   const seen = prefixed(': ', words);
-  if (end === 'done') return wasLost ? `lost${seen}` : words || phases.prerequisite;
+  if (end === 'done') return wasLost ? `lost${seen}` : words || 'first check';
 
   const rest = `${required ? '' : ' (optional)'}${seen}`;
   if (end === 'open') return `${wasLost ? 'lost' : phases.prerequisite}${rest}`;

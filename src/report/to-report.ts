@@ -1,12 +1,12 @@
 /** Builds the report from the state of a run. */
 import { corosync } from '../cluster/units.ts';
 import type { Identity } from '../engine/event.ts';
-import { eventsOf, type PrerequisiteState, type RunState, type ServiceState } from '../engine/state.ts';
+import { eventsOf, waitBeginOf, type PrerequisiteState, type RunState, type ServiceState } from '../engine/state.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Report, ReportedCluster, ReportedPrerequisite, ReportedService } from './report.ts';
 import { prefixed } from './text/layout.ts';
 import { describeNow } from './phrases/run.ts';
-import { detailOf } from './phrases/phase.ts';
+import { detailOf, settledAt } from './phrases/phase.ts';
 
 /**
  * Builds the report of a finished run, or of a run in progress at the time `now`. `now` uses the same clock as the
@@ -45,6 +45,15 @@ export function toReport(state: RunState, now: Milliseconds = state.at): Report 
   };
 }
 
+/** Adds the time since the report of a run in progress was written, to the run and to the waits that still go on. */
+export function advanced(report: Report, elapsed: Milliseconds): Report {
+  const prerequisites = report.prerequisites.map(row => {
+    const isAwaited = row.state === 'unmet' && row.watchedMs !== null && report.durationMs - settledAt(row) < 1;
+    return isAwaited ? { ...row, waitedMs: row.waitedMs + elapsed } : row;
+  });
+  return { ...report, durationMs: report.durationMs + elapsed, prerequisites };
+}
+
 function placeInBoot({ attempt, earlier }: Identity): Pick<Report, 'attempt' | 'earlier'> {
   return { attempt: attempt ?? null, earlier: earlier ?? null };
 }
@@ -59,7 +68,8 @@ function reportPrerequisite(
   since: Since,
   until: Milliseconds,
 ): ReportedPrerequisite {
-  const { planned, observation, status, watchedAt } = row;
+  const { planned, observation, status } = row;
+  const watchedAt = waitBeginOf(row);
   const isUnmet = status === 'pending' || status === 'watched' || status === 'lost';
   // The wait for corosync's prerequisites ends before corosync starts. A prerequisite that only later services need
   // (`requiredBy`) may be awaited until the run ends, so its waiting time counts until then.

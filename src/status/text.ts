@@ -10,6 +10,7 @@ import type { Report } from '../report/report.ts';
 import { wholeBoot } from '../report/whole-boot.ts';
 import { Page, present, type Style } from '../report/text/layout.ts';
 import { addBriefly } from '../report/text/next-boot.ts';
+import { PageWithoutRepeats } from '../report/text/repeated-causes.ts';
 import { padEnd, widthOf } from '../report/text/wrap.ts';
 import {
   adviceWhileWaiting,
@@ -20,6 +21,7 @@ import {
   stopMeaning,
   storyOf,
 } from '../report/phrases/outcome.ts';
+import { bootLines } from '../report/phrases/boot.ts';
 import { daemonName, sinceBoot } from '../report/phrases/phase.ts';
 import { mostFailed } from './failed-units.ts';
 import { firstWordOf, headlineOf, type Headline } from './headline.ts';
@@ -33,7 +35,7 @@ const mostListed = 20;
 export function renderStatus(view: StatusView, style: Style): string {
   const { report, running, cluster, file } = view;
   const head = headlineOf(view);
-  const page = new Page(style);
+  const page = report ? new PageWithoutRepeats(style, report) : new Page(style);
   if (!running || !head.isOfRun) addHeadline(page, head);
 
   if (report && running) addRunning(page, report, running);
@@ -76,8 +78,9 @@ function addLastRun(page: Page, report: Report, { bootId }: StatusView, { isOfRu
   if (!isThisBoot) return;
 
   // After a start that failed, somebody may have started the cluster, so muster does not know how long the node was out.
-  const { Boot = '', ...story } = storyOf(shown);
-  for (const [label, text] of Object.entries({ Boot: shown.boot?.isOver ? Boot : '', ...story }))
+  const story = storyOf(shown);
+  const lines = shown.boot?.isOver ? { ...story, ...bootLines(shown.boot) } : { ...story, Boot: '' };
+  for (const [label, text] of Object.entries(lines))
     if (text !== '') page.say(`  ${label.toLowerCase()}:`.padEnd(11), text);
 }
 

@@ -175,14 +175,9 @@ describe('another list', () => {
 describe('a single look, for a stack that runs already', () => {
   test('at all that are not watched; met ones are told as met, the others as not waited for', async () => {
     const { clock, watchlist, lines, looks } = listOf({ a: {}, b: { look: unmet } });
-    expect(await clock.run(watchlist.lookOnce(new Set()))).toEqual(['b']);
+    expect(await clock.run(watchlist.lookOnce(new Set(), 'it runs'))).toEqual(['b']);
     expect(looks).toEqual(['a', 'b']);
-    expect(lines()).toEqual(
-      expect.arrayContaining([
-        'prerequisite-met a',
-        'prerequisite-skipped b: not waited for, because the cluster is already running',
-      ]),
-    );
+    expect(lines()).toEqual(expect.arrayContaining(['prerequisite-met a', 'prerequisite-skipped b: it runs']));
   });
 
   test('what is watched is not looked at again, and one met since the last judgement is met', async () => {
@@ -192,7 +187,7 @@ describe('a single look, for a stack that runs already', () => {
     judge();
     tell('b', met);
     tell('c', unmet);
-    expect(await clock.run(watchlist.lookOnce(new Set()))).toEqual(['c']);
+    expect(await clock.run(watchlist.lookOnce(new Set(), 'it runs'))).toEqual(['c']);
     expect(looks).toEqual([]);
     expect(lines().filter(line => line.startsWith('prerequisite-met'))).toEqual([
       'prerequisite-met a',
@@ -204,7 +199,7 @@ describe('a single look, for a stack that runs already', () => {
   test('what is watched and has told nothing yet is looked at: that nobody has seen it does not mean that it is missing', async () => {
     const { clock, watchlist, judge, lines, looks } = listOf({ a: {} });
     judge();
-    expect(await clock.run(watchlist.lookOnce(new Set()))).toEqual([]);
+    expect(await clock.run(watchlist.lookOnce(new Set(), 'it runs'))).toEqual([]);
     expect(looks).toEqual(['a']);
     expect(lines().map(line => line.split(':')[0])).toEqual([
       'prerequisite-watched a',

@@ -53,5 +53,5 @@ test('a copy that is cut short does not hide the report', async () => {
 test('a diagnosis shows other users only names and numbers of a log line', () => {
   const open = catalogue.flatMap(({ message, remedy }) => [message, remedy]).map(logRemover([]));
   const places = new Set(open.flatMap(text => text.match(/(?<=\{)\w+(?=\})/g) ?? []));
-  expect([...places].sort()).toEqual(['address', 'daemon', 'file', 'id', 'other', 'own', 'path', 'unit']);
+  expect([...places].sort()).toEqual(['address', 'carrier', 'daemon', 'file', 'id', 'other', 'own', 'path', 'unit']);
 });

@@ -205,7 +205,9 @@ describe('what ended the wait', () => {
     await boot.world.host.clock.advance(60_000);
     await boot.world.systemd.start('pacemaker.service');
     await last.end();
-    expect(await told(boot)).toMatch(/ after 3h 1min .* 3h 1min for san: .* until: .* as with systemctl start/);
+    expect(await told(boot)).toMatch(
+      / after 3h 1min .* 3h 1min for san: .* until: something else started the cluster without san/,
+    );
   });
 
   test('muster up by hand, which belongs to the boot', async () => {

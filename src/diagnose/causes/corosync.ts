@@ -264,7 +264,7 @@ export const quorumCauses = causes(ofCluster, {
     find: when(notTogether, lostAddress),
   },
   'ring-no-carrier': {
-    message: 'no ring is connected, because {reason}',
+    message: 'no ring is connected, because {carrier}',
     effect: 'corosync is running but cannot reach its peers',
     remedy:
       'check the cable, the switch port or the lower interface: ip -brief link; if the cable leads straight to a peer, start that node; this node then joins by itself; if a peer is gone for good: muster explain peer-silent',
@@ -314,7 +314,7 @@ export const quorumCauses = causes(ofCluster, {
 });
 
 function noCarrier({ missingCarrier: reason }: Collected): ReturnType<Find> {
-  return reason === undefined ? undefined : { seen: `ip address: ${reason}`, words: { reason } };
+  return reason === undefined ? undefined : { seen: `ip address: ${reason}`, words: { carrier: reason } };
 }
 
 function lostAddress(evidence: Evidence): ReturnType<Find> {

@@ -2,10 +2,10 @@
 import type { BootSoFar, BootWait } from '../../engine/event.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { prefixed } from '../text/layout.ts';
+import { shortestWait } from './phase.ts';
 
-/** A boot is told with at most this many causes, and without those that are shorter than `shortest`. */
+/** A boot is told with at most this many causes, and without those that are shorter than `shortestWait`. */
 const mostCauses = 3;
-const shortest: Milliseconds = 1000;
 
 const lengthOf = ({ fromMs, toMs }: BootWait): Milliseconds => toMs - fromMs;
 
@@ -23,7 +23,7 @@ export function causesOf(waits: readonly BootWait[]): BootWait[] {
 }
 
 function mainCauses({ waits }: BootSoFar, most: number): BootWait[] {
-  const causes = causesOf(waits).filter(one => lengthOf(one) >= shortest);
+  const causes = causesOf(waits).filter(one => lengthOf(one) >= shortestWait);
   const longest = causes.toSorted((one, other) => lengthOf(other) - lengthOf(one)).slice(0, most);
   return causes.filter(one => longest.includes(one));
 }

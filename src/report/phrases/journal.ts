@@ -2,11 +2,13 @@
 import { noCause } from '../../cluster/evidence.ts';
 import { corosync } from '../../cluster/units.ts';
 import type { AnnouncedPrerequisite, RunEvent, SkipCause } from '../../engine/event.ts';
+import { describeBypass, startedOutside } from '../../engine/outside-start.ts';
 import {
   apply,
   initialState,
   isToldByAnother,
   toldAtOnce,
+  waitBeginOf,
   type PrerequisiteEvent,
   type PrerequisiteState,
   type RunState,
@@ -22,7 +24,7 @@ import { factOf } from '../../systemd/failures.ts';
 import { clean, prefixed, present, timed } from '../text/layout.ts';
 import { logSteps } from '../text/steps.ts';
 import { describeCluster, outcomeMeaning, outcomeWords, stopMeaning, toneOf, withCode } from './outcome.ts';
-import { forCorosync, gateWords, isAtTheGate } from './run.ts';
+import { forCorosync, gateWords, isAtTheGate, unmetPrerequisites } from './run.ts';
 import {
   described,
   inBrackets,
@@ -34,6 +36,8 @@ import {
   queueWords,
   settledWords,
   phases,
+  shortestWait,
+  waitedFor,
   waitingWords,
 } from './phase.ts';
 
@@ -130,8 +134,18 @@ function prerequisiteLines(event: PrerequisiteEvent, before: RunState, after: Ru
     case 'prerequisite-late':
       return lateLines(event, row, run?.deadline ?? 0);
     case 'prerequisite-skipped':
-      return say(event.by === undefined ? 'info' : 'warning', `${name}: skipped: ${event.reason}`);
+      return skippedLines(event, was, after);
   }
+}
+
+function skippedLines(
+  { name, at, reason, by }: EventOf<'prerequisite-skipped'>,
+  was: PrerequisiteState,
+  state: RunState,
+): Line[] {
+  const waited = was.status === 'watched' ? waitedFor(was, state, at) : 0;
+  const length = waited < shortestWait ? '' : `; muster had waited ${formatDuration(waited)} for it`;
+  return say(by === undefined ? 'info' : 'warning', `${name}: skipped: ${reason}${length}`);
 }
 
 /**
@@ -159,7 +173,7 @@ function metLines({ name, at }: EventOf<'prerequisite-met'>, row: PrerequisiteSt
   if (row.losses.untold > 0) return [];
   const elapsed = at - beginOf(state);
   // The wait of a later attempt has begun with the boot.
-  const waited = state.run?.attempt ? elapsed : at - (row.watchedAt ?? at);
+  const waited = state.run?.attempt ? elapsed : at - (waitBeginOf(row) ?? at);
   const when = settledWords('met', elapsed, waited);
   return say('info', `${name}: ${when.join(', ')}${prefixed(': ', row.observation?.reason)}`);
 }
@@ -309,6 +323,8 @@ function runLines(event: WholeRunEvent, before: RunState, after: RunState): Line
       return say('info', event.jobs.length > 0 && `all prerequisites are met; ${queueWords(event.jobs)}`);
     case 'gate-passed':
       return [{ level: 'info', text: gatePassedWords(after) }];
+    case 'stack-found':
+      return say('warning', event.when === 'during-wait' && outsideStartWords(after));
     case 'stack-paused':
       return say('info', `${phases.pause}: the cluster starts in ${formatDuration(event.delay)} at the earliest`);
     case 'carrier-awaited':
@@ -348,6 +364,13 @@ function runLines(event: WholeRunEvent, before: RunState, after: RunState): Line
   }
 }
 
+function outsideStartWords(state: RunState): string {
+  const unmet = unmetPrerequisites(state).filter(row => isAtTheGate(row) && row.planned.required && row.observation);
+  const names = unmet.map(({ planned }) => planned.name);
+  const cause = names.length > 0 ? describeBypass('during-wait', names) : startedOutside;
+  return `the wait has ended after ${formatDuration(state.at - beginOf(state))}, because ${cause}`;
+}
+
 function carrierLines({ at, isTimeOver }: EventOf<'carrier-wait-ended'>, { carrierWait }: RunState): Line[] {
   if (!carrierWait) return [];
   const took = formatDuration(at - carrierWait.at);
@@ -365,11 +388,10 @@ const mostAwaited = 20;
 const mostChanged = 10;
 
 /** Builds the log line that announces which prerequisites the run will wait for, and for how long at most. */
-function waitWords({ run, prerequisites, services }: RunState): string {
+function waitWords({ run, prerequisites, isStackFound }: RunState): string {
   const planned = prerequisites.rows().flatMap(row => (row.status === 'skipped' ? [] : row.planned));
   // If cluster services are already running, muster checks each prerequisite only once and does not wait.
-  if (services.rows().some(({ unit, foundActive }) => foundActive && unit !== 'pcsd.service'))
-    return `checking ${count(planned.length, 'prerequisite')} once, without waiting`;
+  if (isStackFound) return `checking ${count(planned.length, 'prerequisite')} once, without waiting`;
 
   const { trigger = 'manual', deadline = 0 } = run ?? {};
   const awaited = planned.filter(isForCorosync);

@@ -8,6 +8,8 @@ import { clauses, count, joinNames, mostNamed } from '../../lib/text.ts';
 import { earlierOf } from '../boot-so-far.ts';
 import type { Report, ReportedCluster } from '../report.ts';
 import { present, type Paint, type Tone } from '../text/layout.ts';
+import { createShortener } from '../text/repeated-causes.ts';
+import { unmetWhileUp } from '../wait-ending.ts';
 import type { ShownReport } from '../whole-boot.ts';
 import { bootLines } from './boot.ts';
 import { noLimit } from './phase.ts';
@@ -15,7 +17,7 @@ import { noLimit } from './phase.ts';
 /** The meaning of each outcome, which is printed after its name. */
 export const outcomeMeaning: Readonly<Record<Outcome, string>> = {
   ready: 'every service works',
-  degraded: 'every service works, but something optional is missing or was skipped',
+  degraded: 'every service works, but something is missing or was skipped',
   held: 'this node may not join the cluster now',
   failed: 'a service did not start or does not work',
   broken: 'something required is broken and needs a repair',
@@ -72,12 +74,14 @@ export function obstacleWords(findings: Report['findings']): Readonly<Record<'ef
   };
 }
 
-function missingIn({ outcome, prerequisites, services, events }: Report): string {
+function missingIn(report: Report): string {
+  const { outcome, prerequisites, services, events } = report;
   if (outcome !== 'degraded') return '';
   const onRequest = skippedOnRequest(events);
+  const unmet = new Set(unmetWhileUp(report).map(({ name }) => name));
   const names = prerequisites.flatMap(({ name, kind, state, seen, required }) => {
     if (onRequest.has(name)) return `${name} (skipped)`;
-    if (state === 'met' || state === 'skipped') return [];
+    if (state === 'met' || (state === 'skipped' && !unmet.has(name))) return [];
     if (!required) return `${name} (optional)`;
     // A required prerequisite can be unmet in a run that ended well, if somebody else started the cluster without
     // waiting for it.
@@ -183,13 +187,16 @@ export function headingOf(report: ShownReport, more: Readonly<Record<string, str
     'To do': outcome === null ? adviceWhileWaiting(report) : advice,
   };
 
+  const shorten = createShortener(report);
   const time = `${formatDuration(durationMs)} on ${host}`;
   return {
     word: outcome?.toUpperCase() ?? 'IN PROGRESS',
     tone: toneOf(outcome),
     sentence: outcome ? `after ${time}${obstacles ? ', but' : ':'} ${meaningOf(outcome, report)}` : `for ${time}`,
     begun: describeStart(report) + describeExit(report),
-    lines: Object.entries({ ...lines, ...more }).filter(([, text]) => text !== ''),
+    lines: Object.entries({ ...lines, ...more })
+      .filter(([, text]) => text !== '')
+      .map(([label, text]) => [label, shorten(text)]),
   };
 }
 
@@ -210,10 +217,10 @@ export function storyOf(report: ShownReport): Readonly<Record<string, string>> {
 }
 
 /** Says for how long the node was out of its cluster, which a wait for a later service does not prolong. */
-function outageWords({ services, prerequisites, durationMs }: Report): string {
+function outageWords({ services, prerequisites, durationMs, events }: Report): string {
   const unit = lastOfTheCluster(services.map(({ unit }) => unit));
   const daemon = services.find(one => one.unit === unit);
-  if (!daemon) return '';
+  if (!daemon || events.some(event => event.type === 'stack-found' && event.when === 'before-muster')) return '';
   if (daemon.readyMs === null) return `this node has been out of its cluster for ${formatDuration(durationMs)}`;
   const isBehind = daemon.foundActive && prerequisites.some(row => row.requiredBy.length > 0);
   return isBehind ? '' : `this node was out of its cluster for ${formatDuration(daemon.readyMs)}`;

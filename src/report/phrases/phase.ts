@@ -75,6 +75,9 @@ export function checkWords({ kind, text }: Pick<ReportedPrerequisite, 'kind' | '
   return kind === 'corosync-config' ? 'corosync.conf is valid' : text;
 }
 
+/** Anything shorter is the time of a check, and no wait worth telling. */
+export const shortestWait: Milliseconds = 1000;
+
 export const noLimit = 'no limit at boot';
 
 /** True if no `timeout` and no `deadline` ends this wait, because muster.service then just tries again. */
@@ -88,10 +91,14 @@ export function sinceBoot({ run }: RunState, now: Milliseconds): Milliseconds {
 }
 
 /** Returns for how long this run and the boot's earlier ones have waited for the prerequisite without a break. */
-export function waitedFor({ planned, watchedAt }: PrerequisiteState, state: RunState, now: Milliseconds): Milliseconds {
+export function waitedFor(
+  { planned, watchedAt, firstWatchedAt }: PrerequisiteState,
+  state: RunState,
+  now: Milliseconds,
+): Milliseconds {
   const { waits = [], tookMs = 0, isOver } = state.run?.earlier ?? {};
   const open = waits.find(({ kind, name, toMs }) => kind === 'prerequisite' && name === planned.name && toMs >= tookMs);
-  return open && !isOver ? sinceBoot(state, now) - open.fromMs : now - (watchedAt ?? now);
+  return open && !isOver ? sinceBoot(state, now) - open.fromMs : now - (firstWatchedAt ?? watchedAt ?? now);
 }
 
 /**
@@ -169,7 +176,7 @@ export function noteOf(row: ReportedPrerequisite): string {
   const { state, waitedMs, required, lost } = row;
   const marks = marksOf({ required, lost });
   if (isUnseen(row)) return ['not checked', ...marks].join(', ');
-  if (state === 'skipped') return [state, ...marks].join(', ');
+  if (state === 'skipped' && waitedMs < shortestWait) return [state, ...marks].join(', ');
   if (state === 'unmet' || state === 'late') return [`not met in ${formatDuration(waitedMs)}`, ...marks].join(', ');
   const [what = '', ...more] = settledWords(state, settledAt(row), waitedMs);
   return [what, ...marks, ...more].join(', ');
@@ -236,7 +243,8 @@ export function serviceNote({ state, readyMs, attempts, foundActive }: ReportedS
     active: phases.readiness,
     failed: rolledBack ? 'stopped' : 'failed',
     skipped: 'not started',
-    pending: 'not up',
+    // A service may well run before its turn, as pcsd does during the wait.
+    pending: attempts.length > 0 ? 'not up' : 'not checked yet',
   }[state];
   return attempts.length > 1 ? `${words}, ${attempts.length} attempts` : words;
 }

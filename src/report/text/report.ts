@@ -35,6 +35,7 @@ import {
   toneOfPrerequisite,
 } from '../phrases/phase.ts';
 import { Page, prefixed, type Style } from './layout.ts';
+import { PageWithoutRepeats } from './repeated-causes.ts';
 import { cut, padEnd, widthOf } from './wrap.ts';
 
 export interface TextOptions extends Style {
@@ -52,9 +53,10 @@ export interface TextOptions extends Style {
 
 export function renderText(report: Report, options: TextOptions): string {
   const { all, rows, columns } = options;
-  const page = new Page(options);
+  const page = all ? new Page(options) : new PageWithoutRepeats(options, report);
 
   addHead(page, report);
+  const head = [...page.lines];
   page.say('  started: ', headingOf(report).begun);
 
   const waitedFor = addChain(page, report, all);
@@ -79,7 +81,7 @@ export function renderText(report: Report, options: TextOptions): string {
   // A report that is taller than the terminal repeats its summary at the end, because a serial console cannot scroll
   // back.
   const heightOf = (line: string) => Math.max(1, Math.ceil(widthOf(stripVTControlCharacters(line)) / columns));
-  if (rows !== undefined && page.lines.reduce((sum, line) => sum + heightOf(line), 0) >= rows) addHead(page, report);
+  if (rows !== undefined && page.lines.reduce((sum, line) => sum + heightOf(line), 0) >= rows) page.add('', ...head);
   return String(page);
 }
 

@@ -36,7 +36,7 @@ describe('the critical chain', () => {
 
   it('of a late run has what was late, not what else was unmet, and pcsd after it', () => {
     expect(chainOf(reportOf(runs.lateBoot()))).toEqual([
-      '0 prerequisite ring0, 3ms: not met',
+      '0 prerequisite ring0, 3ms: first check',
       '3 prerequisite san, 2min: not met in time: 10.9.0.1:3260: no answer within 2s',
       '120003 start pcsd.service, 1.5s: starting',
       '121503 readiness pcsd.service, 97ms: active, not ready yet',
@@ -76,7 +76,7 @@ describe('the critical chain', () => {
 
   it('has the failed starts although pcsd was found running after them', () => {
     expect(chainOf(reportOf(runs.failedBesidePcsd()))).toEqual([
-      '0 prerequisite ring0, 500ms: not met',
+      '0 prerequisite ring0, 500ms: first check',
       '500 start corosync.service, 320ms: starting',
       '820 start pacemaker.service, 80ms: start failed, attempt 1: failed (exit-code): exited with status 1',
       '900 backoff pacemaker.service, 2s: pause before the next attempt',
@@ -168,7 +168,7 @@ describe('before the gate', () => {
       .start(corosync, 300)
       .emit(end);
     expect(chainOf(reportOf(run.events))).toEqual([
-      '0 prerequisite a, 1s: not met',
+      '0 prerequisite a, 1s: first check',
       '1000 queue 11s: waiting for systemd jobs that come first: time-sync.target/start',
       '12000 stagger 2s: random delay before the start (stagger)',
       '14000 start corosync.service, 300ms: starting',
@@ -217,8 +217,8 @@ describe('before the gate', () => {
       .meet('b', 'mounted')
       .emit(gate, end);
     expect(chainOf(reportOf(run.events))).toEqual([
-      '0 prerequisite a, 1s: not met',
-      '1000 prerequisite b, 4s: not met',
+      '0 prerequisite a, 1s: first check',
+      '1000 prerequisite b, 4s: first check',
     ]);
   });
 

@@ -289,6 +289,7 @@ export function loneNodeOfTwo(): RunEvent[] {
 export function allUpAlready(): RunEvent[] {
   return stream([ring], { trigger: 'manual' })
     .emit(
+      { type: 'stack-found', when: 'earlier' },
       { type: 'service-found-active', unit: corosync },
       { type: 'service-found-active', unit: pacemaker },
       { type: 'service-found-active', unit: pcsd },

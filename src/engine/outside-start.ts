@@ -1,0 +1,71 @@
+/** Reports a cluster that something other than this run has started, and the prerequisites that it lacks. */
+import { behindTheGate } from '../config/behind-the-gate.ts';
+import { shellQuote } from '../lib/shell.ts';
+import { clauses, joinNames, listing, mostNamed } from '../lib/text.ts';
+import { isBoot, warn, type RunContext } from './context.ts';
+import { endsWell, seeMissing, type Ending } from './ending.ts';
+import type { OutsideStart } from './event.ts';
+import type { Watchlist } from './watchlist.ts';
+
+export const startedOutside = 'something else started the cluster';
+const findStarter = 'if nobody started it by hand, look for a start script: muster plan';
+
+/** Says when a cluster was started that the run finds running as it begins. */
+export function whenStarted(context: RunContext): OutsideStart {
+  const { earlier } = context.identity;
+  if (!earlier) return isBoot(context) ? 'before-muster' : 'earlier';
+  if (earlier.isOver) return 'earlier';
+
+  const behind = behindTheGate(context.config);
+  const open = earlier.waits.filter(({ kind, toMs }) => kind === 'prerequisite' && toMs >= earlier.tookMs);
+  return open.some(({ name }) => !behind.has(name)) ? 'during-wait' : 'earlier';
+}
+
+/** Names the required prerequisites that a start has ignored. Only a wait proves that they were missing at that time. */
+export function describeBypass(when: OutsideStart, names: readonly string[]): string {
+  const required = `${joinNames(names, mostNamed)} (required)`;
+  if (when === 'during-wait') return `${startedOutside} without ${required}`;
+  return `the cluster ran before muster.service, which then found ${required} not met`;
+}
+
+/** Returns those of the unmet prerequisites that should have kept the cluster down in this boot. */
+function bypassedOf({ config }: RunContext, when: OutsideStart, unmet: readonly string[]): string[] {
+  if (when === 'earlier') return [];
+  const behind = behindTheGate(config);
+  const required = config.prerequisites.filter(({ name, required }) => required && !behind.has(name));
+  return required.map(({ name }) => name).filter(name => unmet.includes(name));
+}
+
+export function warnOfUnmet(
+  context: RunContext,
+  watchlist: Watchlist,
+  when: OutsideStart,
+  unmet: readonly string[],
+): void {
+  const bypassed = bypassedOf(context, when, unmet);
+  const fact = when === 'during-wait' ? startedOutside : 'the cluster was already running';
+  for (const name of unmet) {
+    const message = `prerequisite ${name} is not met, but ${fact}: ${watchlist.observationOf(name).reason}`;
+    const restore = `restore it, or remove it from the prerequisites file; see: muster check ${shellQuote(name)}`;
+    warn(context, 'unmet-while-up', message, bypassed.includes(name) ? findStarter : restore);
+  }
+}
+
+/** Changes a good outcome to `degraded` if the cluster runs although some prerequisites are not met. */
+export function degradedWithout(
+  context: RunContext,
+  ending: Ending,
+  when: OutsideStart,
+  unmet: readonly string[],
+): Ending {
+  const kinds = new Map(context.config.prerequisites.map(({ name, spec }) => [name, spec.kind]));
+  // Ignore a failed check of corosync.conf, because a running corosync has already read a valid configuration.
+  const missing = unmet.filter(name => kinds.get(name) !== 'corosync-config');
+  if (missing.length === 0 || !endsWell(ending)) return ending;
+
+  const bypassed = bypassedOf(context, when, missing);
+  const others = missing.filter(name => !bypassed.includes(name));
+  const [bypass, remedy] = bypassed.length > 0 ? [describeBypass(when, bypassed), findStarter] : [];
+  const reason = clauses(ending.reason, bypass, listing('missing:', others));
+  return { ...ending, outcome: 'degraded', reason, advice: clauses(ending.advice, seeMissing(missing), remedy) };
+}
