@@ -36,7 +36,7 @@ import { wholeBoot } from '../report/whole-boot.ts';
 import { readState } from '../status/live-run.ts';
 import { guardOf } from '../status/node-files.ts';
 import { Call, misplaced, withConsole } from './context.ts';
-import { expectNames } from './did-you-mean.ts';
+import { resolveNames } from './prerequisite-names.ts';
 import { startProgress } from './progress.ts';
 import { RunOutputs } from './run-outputs.ts';
 import { refreshAfterRun } from './setup.ts';
@@ -60,7 +60,7 @@ function lockAndRun(call: UpCall): Promise<number> {
 
   const read = async () => {
     const file = await loadToRun(call);
-    expectNames(options.without ?? [], file.config.prerequisites);
+    resolveNames(options.without ?? [], file.config.prerequisites);
     return file;
   };
   const reading = read();
@@ -93,7 +93,7 @@ function recoverFirst(call: UpCall, config: Config): Promise<Recovered> {
   if (call.atBoot) throw new UserError('by-hand-only');
   if (user) throw misplaced('--user', '--recover is about the daemons of the system');
   if (!dryRun && !yes && !call.console.confirm) throw new UserError('no-terminal');
-  return recover(call, { config, dryRun, yes, without });
+  return recover(call, { config, dryRun, yes, without: resolveNames(without, config.prerequisites) });
 }
 
 async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recovered?: Finding): Promise<number> {
@@ -127,7 +127,7 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
     sinks: [...outputs.sinks, holdHalfWay(call, config)].filter(sink => sink !== undefined),
     recover: options.recover === true,
     usesBootFile: call.usesBootFile,
-    without: { names: [...new Set(options.without)], by: whoAsks(call) },
+    without: { names: resolveNames(options.without ?? [], config.prerequisites), by: whoAsks(call) },
     onBegin: (stop, orders) => {
       system.stopOnSignals(stop, onHangup(call, orders, follower));
       if (dryRun) return;

@@ -25,3 +25,8 @@ test('the report of a run tells the units of its entries, but no part of a combi
   expect(resolveNames(['mystore.service', 'drbd@r0.service'], entries)).toEqual(['mystore', 'disk', 'steady']);
   expect(() => resolveNames(['a.service'], entries)).toThrow('no such prerequisite');
 });
+
+test('up --without takes a unit', async () => {
+  const entries = entriesIn(await run(['up', '--without', 'mystore.service']));
+  expect(entries.filter(({ state }) => state === 'skipped')).toMatchObject([{ name: 'mystore' }]);
+});
