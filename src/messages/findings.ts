@@ -321,8 +321,8 @@ export const findings = {
     'Correct the name, or install the package that has the unit. After adding a file, run `systemctl daemon-reload`.',
   ),
   'unmet-while-up': warning(
-    'The cluster was already running when muster started, and a prerequisite is not met. muster stops nothing for it.',
-    'Fix what the message names before a resource needs it.',
+    'A prerequisite is not met, but the cluster was already running, or something else started it during the wait. muster stops nothing for it.',
+    'Fix what the message names before a resource needs it. `muster plan` looks for start scripts.',
   ),
   unproved: warning(
     'A prerequisite counts as met although its check gave no answer. corosync may start even if muster cannot test corosync.conf, for example because a name server is down.',
