@@ -27,11 +27,17 @@ async function addEntry(node: LabNode, line: string): Promise<void> {
   await node.write(file, (await node.read(file)).replace(/^prerequisites:\n/m, `$&  ${line}\n`));
 }
 
+function sedCommandFor(advice: string): string {
+  if (advice.includes('comment out')) return 's|^|#|';
+  const [, word] = /`true` before `(\S+)`/.exec(advice) ?? [];
+  return word === undefined ? 's|subprocess.*|pass|' : `s|${word}|true &|`;
+}
+
 /** Follows the advice, and returns the shell command that undoes its edit. */
 async function switchScriptOff(node: LabNode): Promise<string> {
   const { remedy = '' } = (await findingsOf(node)).find(({ code }) => code === 'autostart') ?? {};
-  const [, word, path, line = ''] = /(?:`true` before `(\S+)`|comment out [^;]*?) at (\S+):(\d+)/.exec(remedy) ?? [];
-  const edit = word === undefined ? 's|^|#|' : `s|${word}|true &|`;
+  const [, path, line = ''] = / at (\S+):(\d+)/.exec(remedy) ?? [];
+  const edit = sedCommandFor(remedy);
   if (path !== undefined) await shell(node, `cp -p ${path} /root/original; sed -i '${line}${edit}' ${path}`);
   await runPrintedCommands(node, remedy);
   expect((await findingsOf(node)).map(({ code }) => code)).not.toContain('autostart');
