@@ -4,7 +4,6 @@ import { quote } from '../lib/terminal-text.ts';
 import { completeUnitName, isUnitName } from '../systemd/unit-name.ts';
 import { nameOfCondition, nameOfUnit, uniqueNames } from './derived-name.ts';
 import { entryAt, fieldNames, hasSuffix, mapAt, withUnitKind } from './habits.ts';
-import { createNameResolver, type Named } from './names.ts';
 import { synonymOf } from './other-words.ts';
 import { plainOf } from './plain.ts';
 import type { KindTable } from './kind-table.ts';
@@ -22,17 +21,15 @@ export interface Listed {
 export interface ListContext {
   readonly source: Source;
   readonly kinds: KindTable;
-  /** The entries of earlier files. An item without a name must not replace one of them by chance. */
-  readonly earlier: readonly Named[];
+  /** The names in earlier files. An item without a name must not replace one of them by chance. */
+  readonly earlier: readonly string[];
 }
 
 /** Returns the prerequisites in the order of the file, or undefined if `node` is neither a list nor a mapping. */
 export function listPrerequisites(node: Node, context: ListContext): Listed[] | undefined {
-  if (isScalar(node)) return hasSuffix(node) ? fromItems([node], context) : undefined;
-  const listed = isMap(node)
-    ? node.items.map(entry => ({ entry: withUnitKind(entry) }))
-    : fromItems(node.items, context);
-  return withEarlierNames(listed, context.earlier);
+  if (isMap(node)) return node.items.map(entry => ({ entry: withUnitKind(entry) }));
+  if (isSeq(node)) return fromItems(node.items, context);
+  return hasSuffix(node) ? fromItems([node], context) : undefined;
 }
 
 export function unitOf(fields: Node): string | undefined {
@@ -40,28 +37,11 @@ export function unitOf(fields: Node): string | undefined {
   return unit === '' ? undefined : completeUnitName(unit);
 }
 
-/**
- * Gives `a.service: { unit: a, … }` in a drop-in the name of that unit's earlier entry, so that it replaces it. In doubt
- * both entries stay, because a lost one would let the cluster start too early.
- */
-function withEarlierNames(listed: readonly Listed[], earlier: readonly Named[]): Listed[] {
-  const resolve = createNameResolver(earlier);
-  const own = new Set(listed.map(({ entry }) => entry.key.source));
-  return listed.map(({ entry, item }) => {
-    const { key, value } = entry;
-    const [name, second] = !item && key.source === unitOf(value) ? resolve(key.source) : [];
-    if (name === undefined || second !== undefined || own.has(name)) return { entry, item };
-    const after = entryOf(value, 'after')?.value;
-    const comesAfterIt = (isSeq(after) ? after.items : [after]).map(textOf).includes(name);
-    return { entry: comesAfterIt ? entry : entryAt(name, value, key) };
-  });
-}
-
 function fromItems(items: readonly Node[], { source, kinds, earlier }: ListContext): Listed[] {
   const units = namesOfUnits(items.filter(isUnit));
   const named = new Set(items.filter(item => isNamed(item, kinds)));
   const given = [...named].flatMap(entriesOf).map(({ key }) => key.source);
-  const unique = uniqueNames([...earlier.map(({ name }) => name), ...units.values(), ...given]);
+  const unique = uniqueNames([...earlier, ...units.values(), ...given]);
 
   const listed = items.flatMap((item): Listed[] => {
     if (named.has(item)) return entriesOf(item).map(entry => ({ entry: withUnitKind(entry) }));

@@ -48,7 +48,7 @@ export function readConfig(
   const sources = texts.map(text => new Source(text));
   const parts: FilePart[] = [];
   for (const [index, source] of sources.entries()) {
-    const earlier = mergeFiles(parts, surroundings).prerequisites;
+    const earlier = parts.flatMap(part => part.prerequisites.map(({ name }) => name));
     const part = readFile({ source, kinds, earlier }, index === 0);
     if (part) parts.push(part);
   }

@@ -65,18 +65,8 @@ test.each(['before', 'Conflicts'])('`- %s: a.service` is not read as a wait for 
 });
 
 test.each([
-  ['[a.service]', '{ a.service: { unit: a, required: false } }', 'a'],
-  ['[store: a.service]', '[a.service: { unit: a, required: false }]', 'store'],
-  ['[drbd@r0]', '{ drbd@r0.service: { unit: drbd@r0, required: false } }', 'drbd-r0'],
-])('after %s, the drop-in %s replaces the entry of its unit', (main, dropIn, name) => {
-  expect(read(main, dropIn).config?.prerequisites).toMatchObject([{ name, required: false }]);
-});
-
-test.each([
-  ['[a]', '{ a.service: { tcp: "a:1" } }', ['a', 'a.service']],
-  ['[a]', '{ a.service: { unit: a, after: a } }', ['a', 'a.service']],
-  ['[a]', '{ a: { path: /a }, a.service: { unit: a } }', ['a', 'a.service']],
-  ['[b: a.service, c: a.service]', '{ a.service: { unit: a } }', ['b', 'c', 'a.service']],
+  ['[a.service]', '{ a.service: { unit: a, required: false } }', ['a', 'a.service']],
+  ['[store: { unit: a, start: true }]', '{ a.service: a.service }', ['store', 'a.service']],
   ['[store: { unit: a.target, start: true }]', '[a.target]', ['store', 'a.target']],
 ])('after %s, the drop-in %s adds an entry', (main, dropIn, names) => {
   expect(namesIn(main, dropIn)).toEqual(names);
