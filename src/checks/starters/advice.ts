@@ -16,6 +16,8 @@ interface Edit {
 
 const unique = (texts: readonly string[]): string[] => [...new Set(texts)];
 const startsOf = ({ actions }: Starter): Action[] => actions.filter(({ daemon }) => daemon);
+const stopsOf = ({ actions }: Starter): Place[] =>
+  actions.flatMap(({ isStop, stack }) => (isStop ? stack.slice(-1) : []));
 
 /** A semicolon in a file's name must not begin another step of the remedy. */
 function describePlaces(places: readonly Place[]): string {
@@ -41,6 +43,11 @@ export function toSwitchOff(starter: Starter): string {
     ([instruction, alike]) =>
       `${instruction} ${describePlaces(alike.map(({ place }) => place))}${commandFor(alike[0])}`,
   );
+  const stops = stopsOf(starter);
+  if (stops.length > 0)
+    steps.push(
+      `also take out what stops or disables the cluster at ${describePlaces(stops)}, because nothing would start it again`,
+    );
   if (edits.some(({ within }) => within?.syntax === 'unit')) steps.push('reload the units: systemctl daemon-reload');
   if (edits.some(({ place }) => ['shell', 'python'].includes(place.syntax)))
     steps.push('if later commands there need the cluster, move them to a unit with After=pacemaker.service');
@@ -50,7 +57,8 @@ export function toSwitchOff(starter: Starter): string {
 export function toSwitchOn(starter: Starter): string {
   if (starter.toDisable.length > 0)
     return `switch your start script on again: systemctl enable ${shellLine(starter.toDisable)}`;
-  return `switch your start script on again at ${describePlaces(editsOf(starter).map(({ place }) => place))}`;
+  const places = [...editsOf(starter).map(({ place }) => place), ...stopsOf(starter)];
+  return `switch your start script on again at ${describePlaces(places)}`;
 }
 
 /** Finds for each start the outermost call that does no other work. One edit there also ends the script's own waiting. */

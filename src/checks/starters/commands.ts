@@ -1,6 +1,6 @@
-/** Tells from the words of one command which units it starts, and whether it does anything but wait. */
+/** Tells from the words of one command which units it starts or stops, and whether it does anything but wait. */
 import { basename } from 'node:path';
-import { corosync, pacemaker } from '../../cluster/units.ts';
+import { clusterDaemons, corosync, pacemaker } from '../../cluster/units.ts';
 import { completeUnitName } from '../../systemd/unit-name.ts';
 import { isAssignment, unknown } from './shell-words.ts';
 
@@ -43,30 +43,43 @@ function operandsOf(args: readonly string[]): string[] {
   return args.filter((word, index) => !word.startsWith('-') && !takesValue.test(args[index - 1] ?? ''));
 }
 
-const isStart = (verb = ''): boolean => ['start', 'restart', 'reload-or-restart'].includes(verb);
+type NameTest = (name: string) => boolean;
 
 /** Returns the units that a command starts on this node. */
-export function unitsStartedBy(
+export function unitsStartedBy(argv: readonly string[], isOwnName: NameTest): string[] {
+  const verbs = ['start', 'restart', 'reload-or-restart'];
+  return unitsNamedWith(argv.includes('--now') ? [...verbs, 'enable'] : verbs, argv, isOwnName);
+}
+
+/** True if the command stops a cluster daemon on this node, or takes it out of the boot. */
+export function stopsCluster(argv: readonly string[], isOwnName: NameTest): boolean {
+  if (['killall', 'pkill'].includes(basename(argv[0] ?? '')))
+    return !argv.includes('-0') && argv.some(word => /^(corosync|pacemakerd?)$/.test(word));
+  const units = unitsNamedWith(['stop', 'kill', 'disable', 'mask'], argv, isOwnName);
+  return units.some(unit => clusterDaemons.includes(unit));
+}
+
+/** Returns the units of this node to which a command applies one of the verbs. */
+function unitsNamedWith(
+  verbs: readonly string[],
   [program = '', ...args]: readonly string[],
-  isOwnName: (name: string) => boolean,
+  isOwnName: NameTest,
 ): string[] {
   const name = basename(program);
-  const [first = '', second, ...nodes] = operandsOf(args);
+  const [first = '', ...rest] = operandsOf(args);
+  const [second = '', ...nodes] = rest;
 
-  if (name === 'systemctl') return startedBySystemctl(args);
-  if (['service', 'invoke-rc.d'].includes(name)) return isStart(second) ? [completeUnitName(first)] : [];
-  if (['pcs', 'crm'].includes(name) && first === 'cluster' && isStart(second)) {
+  if (name === 'systemctl') {
+    const isHere = !args.some(word => /^(-[HM]|--(host|machine|user|root|help))/.test(word));
+    return isHere && verbs.includes(first) ? rest.map(completeUnitName) : [];
+  }
+  if (['service', 'invoke-rc.d'].includes(name)) return verbs.includes(second) ? [completeUnitName(first)] : [];
+  if (['pcs', 'crm'].includes(name) && first === 'cluster' && verbs.includes(second)) {
     const isHere = nodes.length === 0 || nodes.some(node => node.includes(unknown) || isOwnName(node));
     return isHere ? [corosync, pacemaker] : [];
   }
   const daemon = /(?:\/init\.d\/|\brc)(corosync|pacemaker|pacemaker_remote|pcsd)$/.exec(program)?.[1];
-  return daemon && isStart(first) ? [completeUnitName(daemon)] : [];
-}
-
-function startedBySystemctl(args: readonly string[]): string[] {
-  if (args.some(word => /^(-[HM]|--(host|machine|user|root|help))/.test(word))) return [];
-  const [verb, ...units] = operandsOf(args);
-  return isStart(verb) || (verb === 'enable' && args.includes('--now')) ? units.map(completeUnitName) : [];
+  return daemon && verbs.includes(first) ? [completeUnitName(daemon)] : [];
 }
 
 const passivePrograms = new Set(

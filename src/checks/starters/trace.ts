@@ -6,7 +6,7 @@ import { basename, resolve } from 'node:path';
 import { clusterDaemons, pcsd, pcsdRuby, qdevice, sbds } from '../../cluster/units.ts';
 import { variables as variablesIn } from '../../systemd/environment-file.ts';
 import { readSavedUnit, settingsOf, unitsNamedBy, type SavedUnit, type UnitPaths } from './boot-units.ts';
-import { isPassive, unitsStartedBy, unwrap } from './commands.ts';
+import { isPassive, stopsCluster, unitsStartedBy, unwrap } from './commands.ts';
 import { partsIn, type CronJob } from './cron.ts';
 import { pythonAsShell } from './python.ts';
 import type { Reader } from './reader.ts';
@@ -27,6 +27,8 @@ export interface Action {
   readonly stack: readonly Place[];
   /** The daemon that the command starts, or undefined for any other work. */
   readonly daemon: string | undefined;
+  /** True if that work is to stop or disable the cluster. */
+  readonly isStop?: boolean;
 }
 
 export interface TraceSources {
@@ -191,6 +193,10 @@ export class Tracer {
     if (isPassive(argv)) return;
     const units = unitsStartedBy(argv, this.#sources.isOwnName);
     if (units.length > 0) return this.#traceStarts(units, frame);
+    if (stopsCluster(argv, this.#sources.isOwnName)) {
+      this.actions.push({ stack: frame.stack, daemon: undefined, isStop: true });
+      return;
+    }
 
     const [program = '', ...args] = argv;
     const name = basename(program);

@@ -69,3 +69,23 @@ test('shows neither arguments nor terminal escapes', async () => {
   expect(found).toHaveLength(1);
   expect(JSON.stringify(found)).not.toMatch(/secret|u001b/);
 });
+
+test.each([
+  'systemctl stop pacemaker corosync',
+  'systemctl disable pacemaker',
+  'pcs cluster stop --force',
+  'service corosync stop',
+  '/etc/init.d/corosync stop',
+  'killall -9 corosync',
+])('names `%s` too, which would keep the node down without the start', async stop => {
+  const [finding] = await findingsOn(scriptUnit(`${stop}\n${start}`));
+  expect(finding?.remedy).toContain('stops or disables the cluster at /opt/old:1,');
+});
+
+test.each(['systemctl stop store', 'pcs cluster stop n2', 'case $1 in stop) pcs cluster stop ;; esac'])(
+  'does not take `%s` for a stop of this node at boot',
+  async line => {
+    const [finding] = await findingsOn(scriptUnit(`mount -a\n${line}\n${start}`));
+    expect(finding?.remedy).not.toContain('stops or disables');
+  },
+);
