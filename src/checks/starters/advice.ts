@@ -49,7 +49,8 @@ export function toSwitchOff(starter: Starter): string {
       `also take out what stops or disables the cluster at ${describePlaces(stops)}, because nothing would start it again`,
     );
   if (edits.some(({ within }) => within?.syntax === 'unit')) steps.push('reload the units: systemctl daemon-reload');
-  if (edits.some(({ place }) => ['shell', 'python'].includes(place.syntax)))
+  const endsWithOtherWork = starter.actions.at(-1)?.daemon === undefined;
+  if (endsWithOtherWork || edits.some(({ place }) => ['shell', 'python'].includes(place.syntax)))
     steps.push('if later commands there need the cluster, move them to a unit with After=pacemaker.service');
   return steps.join('; ');
 }

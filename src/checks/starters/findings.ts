@@ -53,7 +53,7 @@ export async function describeOtherStarters(found: OtherStarters, node: NodeFact
   const { starters, unexplained, failures } = found;
   const takeOver = await toTakeOver(node);
   const remedyOf = (last: string) =>
-    clauses('check that all it waits for is a prerequisite', takeOver, `only then ${last}`);
+    clauses('check that all it waits for or sets up is a prerequisite', takeOver, `only then ${last}`);
 
   const findings = starters.map((starter): Finding => {
     const message = `${describeStarter(starter)}. That can happen before the prerequisites are met`;

@@ -89,3 +89,15 @@ test.each(['systemctl stop store', 'pcs cluster stop n2', 'case $1 in stop) pcs 
     expect(finding?.remedy).not.toContain('stops or disables');
   },
 );
+
+test('says that the cluster no longer comes after the other work of a script', async () => {
+  const [finding] = await findingsOn(scriptUnit(`mount /srv\n${start}`));
+  expect(finding?.remedy).toContain('all it waits for or sets up is a prerequisite');
+});
+
+test.each([
+  enabledUnit(`Type=oneshot\nExecStart=${start}\nExecStartPost=pcs node unstandby`),
+  scriptUnit(`${start}\npcs node unstandby`),
+])('warns of commands after the start in %j', async texts => {
+  expect((await findingsOn(texts))[0]?.remedy).toContain('if later commands there need the cluster');
+});
