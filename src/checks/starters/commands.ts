@@ -39,7 +39,7 @@ export function unwrap(argv: readonly string[]): readonly string[] {
 }
 
 function operandsOf(args: readonly string[]): string[] {
-  const takesValue = /^(-[ptno]|--(job-mode|property|type|request-timeout))$/;
+  const takesValue = /^(-[ptnou]|--(job-mode|property|type|request-timeout))$/;
   return args.filter((word, index) => !word.startsWith('-') && !takesValue.test(args[index - 1] ?? ''));
 }
 

@@ -10,6 +10,7 @@ test.each([
   'pcs cluster start --all --wait=60',
   'pcs cluster start N1.example.org',
   'pcs cluster start $(hostname)',
+  'pcs -u hacluster -p secret cluster start',
   'crm cluster start',
   'service corosync start',
   '/etc/init.d/pacemaker start',
