@@ -148,6 +148,6 @@ function exactKind(key: string): string | undefined {
   return alsoNames.test(word) ? undefined : kindMeantBy(word, true);
 }
 
-const kindOfKey = (key: string): string | undefined => exactKind(key) ?? exactKind(key.replace(/s$/, ''));
+export const kindOfKey = (key: string): string | undefined => exactKind(key) ?? exactKind(key.replace(/s$/, ''));
 const hasKind = (fields: Fields): boolean => Object.keys(fields).some(isKind);
 const nameFrom = (key: string): string | undefined => (prerequisiteName.test(key) ? key : asName(key) || undefined);

@@ -1,13 +1,13 @@
 /** Words the hint that shows a refused part of the file in muster's form. It shows only what muster would accept. */
 import { isDeepStrictEqual } from 'node:util';
-import { isSeq } from 'yaml';
+import { isMap, isSeq } from 'yaml';
 import { redactFileText } from '../../lib/redact.ts';
 import { printable } from '../../lib/terminal-text.ts';
 import { nameOfFields, uniqueNames } from '../derived-name.ts';
 import type { Advice } from '../diagnostic.ts';
 import { isFields, oneLineOf, pairsOf, plainOf, type Fields, type Plain } from '../plain.ts';
 import { entriesOf, entryOf, isNothing, type Entry, type Node } from '../yaml.ts';
-import { isKnownKey, meantByEntry, meantByItem, type Meant } from './entries.ts';
+import { isKnownKey, kindOfKey, meantByEntry, meantByItem, type Meant } from './entries.ts';
 import { isKind, kindMeantBy, type Remarks } from './keys.ts';
 
 /** The place that the rewritten prerequisites must fit into. */
@@ -70,9 +70,14 @@ function onlyRenamesKeys(value: Node, found: Rewritten): boolean {
   return isDeepStrictEqual(Object.values(typed), Object.values(first.fields));
 }
 
+const onlyTests =
+  'remove it, because muster starts the `services` itself; only if it is a test that may run many times, make it a prerequisite: `{ command: [PROGRAM, …] }`';
+
 /** Returns the hint for a top-level key under which other tools say what to wait for. */
 export function rewriteTopKey({ key, value }: Entry, where: Surrounding): Advice | undefined {
   if (!isKnownKey(key.source)) return undefined;
+  // Other tools run such a command after the wait. Only the mapping of goss is certain to hold tests.
+  if (kindOfKey(key.source) === 'command' && !isMap(value)) return { hint: onlyTests, isGeneral: true };
   const found = rewrite(value, where, (typed, remarks) => meantByEntry(key.source, typed, remarks));
   return found && adviceFrom('remove it, and add under `prerequisites:`', found, where);
 }

@@ -296,3 +296,11 @@ test('the version of a file that begins with `---` belongs below that line', () 
     { hint: 'add the line `version: 1` below `---`' },
   ]);
 });
+
+test.each(['exec: pcs cluster start', 'command: [systemctl, start, pacemaker]', 'commands: [/opt/start]'])(
+  'the top-level %s is not made a prerequisite, because it may be what to run after the wait',
+  line => {
+    const { diagnostics } = readConfig([{ file: 'muster.yaml', text: `version: 1\n${line}` }]);
+    expect(diagnostics?.[0]?.hint).toContain('only if it is a test');
+  },
+);
