@@ -1,9 +1,10 @@
 /** Recognises the mounts and units that belong to the cluster, or that cannot start without it. */
+import type { Resource } from '../../../cluster/cib.ts';
 import { readCorosyncConf } from '../../../cluster/corosync-conf.ts';
 import { deviceOf, serversOf, type Mount } from '../../../cluster/fstab.ts';
 import { clusterSoftware } from '../../../cluster/units.ts';
 import { isOfMuster } from '../../../gate/units.ts';
-import { pathOfUnit } from '../../../systemd/unit-name.ts';
+import { isUnitName, pathOfUnit } from '../../../systemd/unit-name.ts';
 import { clusterProvides, isBelow, readDrbd, type Provided } from '../../cluster-provides.ts';
 import { collect, type NodeFacts } from '../../node-facts.ts';
 import { readMount } from './mounts.ts';
@@ -40,10 +41,30 @@ export function isClusterUnit(name: string, node: NodeFacts): Promise<boolean> {
   });
 }
 
+/** These OCF agents run a daemon without its unit, which a package may have left enabled. */
+const servicesOfAgents: readonly (readonly [agent: RegExp, services: readonly string[]])[] = [
+  [/^(mysql|mariadb|galera)$/, ['mariadb', 'mysql', 'mysqld']],
+  [/^pgsql(ms)?$/, ['postgresql']],
+  [/^apache$/, ['apache2', 'httpd']],
+  [/^redis$/, ['redis', 'redis-server']],
+  [/^rabbitmq/, ['rabbitmq-server']],
+];
+const namedLikeService = /^lsb:|^ocf:.*:(drbd|named|nginx|postfix|slapd)$/;
+
+function servicesRunBy({ agent }: Resource): string[] {
+  const [standard, ...rest] = agent.split(':');
+  const type = rest.at(-1) ?? '';
+  if (namedLikeService.test(agent)) return [`${type}.service`].filter(isUnitName);
+  if (standard !== 'ocf') return [];
+  const [, services = []] = servicesOfAgents.find(([agents]) => agents.test(type)) ?? [];
+  return services.map(name => `${name}.service`);
+}
+
 /** Includes the real names, because a resource may name its unit by an alias. */
 function resourceUnits(node: NodeFacts): Promise<string[]> {
   return node.once('resource units', async () => {
-    const states = await node.states((await providedOn(node)).flatMap(({ units }) => units));
+    const names = (await providedOn(node)).flatMap(({ by, units }) => [...units, ...servicesRunBy(by)]);
+    const states = await node.states(names);
     return [...states.values()].flatMap(({ name, id }) => [name, id]);
   });
 }

@@ -117,6 +117,19 @@ describe('a service', () => {
     expect(await needed(app, { units })).toEqual([]);
   });
 
+  it.each([
+    ['lsb:helper', helper],
+    ['ocf:heartbeat:mysql', 'mariadb.service'],
+    ['ocf:heartbeat:nginx', 'nginx.service'],
+    ['ocf:linbit:drbd', 'drbd.service'],
+  ])('is left out if the agent %s runs it', async (agent, unit) => {
+    const units = { 'app.service': { requires: [unit] } };
+    const needsOf = async (resources: string) =>
+      (await look({ ...siteWith(resources, { units }), enabled: [unit] })).needs;
+    expect(await needsOf(app)).toHaveLength(1);
+    expect(await needsOf(app + primitive('server', agent))).toEqual([]);
+  });
+
   it('is left out if it is a resource, or only a resource pulls it in', async () => {
     expect(await needed(app + primitive('h', 'systemd:helper'), { units: { 'app.service': requires } })).toEqual([]);
     expect(await needed(app, { units: { 'app.service': requires, 'multi-user.target': {} } })).toEqual([]);
