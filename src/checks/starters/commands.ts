@@ -66,13 +66,9 @@ function unitsNamedWith(
   isOwnName: NameTest,
 ): string[] {
   const name = basename(program);
-  const [first = '', ...rest] = operandsOf(args);
-  const [second = '', ...nodes] = rest;
+  const [first = '', second = '', ...nodes] = operandsOf(args);
 
-  if (name === 'systemctl') {
-    const isHere = !args.some(word => /^(-[HM]|--(host|machine|user|root|help))/.test(word));
-    return isHere && verbs.includes(first) ? rest.map(completeUnitName) : [];
-  }
+  if (name === 'systemctl') return unitsOfSystemctl(verbs, args);
   if (['service', 'invoke-rc.d'].includes(name)) return verbs.includes(second) ? [completeUnitName(first)] : [];
   if (['pcs', 'crm'].includes(name) && first === 'cluster' && verbs.includes(second)) {
     const isHere = nodes.length === 0 || nodes.some(node => node.includes(unknown) || isOwnName(node));
@@ -80,6 +76,12 @@ function unitsNamedWith(
   }
   const daemon = /(?:\/init\.d\/|\brc)(corosync|pacemaker|pacemaker_remote|pcsd)$/.exec(program)?.[1];
   return daemon && verbs.includes(first) ? [completeUnitName(daemon)] : [];
+}
+
+function unitsOfSystemctl(verbs: readonly string[], args: readonly string[]): string[] {
+  if (args.some(word => /^(-[HM]|--(host|machine|user|root|help))/.test(word))) return [];
+  const [verb = '', ...units] = operandsOf(args);
+  return verbs.includes(verb) ? units.map(completeUnitName) : [];
 }
 
 const passivePrograms = new Set(
