@@ -7,6 +7,7 @@ import type { Ports } from '../ports.ts';
 import { isUp, SystemdError } from '../systemd/systemd.ts';
 import { askOnce, reach } from './behind-the-gate.ts';
 import { standInOf, startStandIn } from './stand-ins.ts';
+import { isOfMuster } from './units.ts';
 
 type NeededPorts = Pick<Ports, 'files' | 'systemd'>;
 
@@ -20,7 +21,9 @@ export async function findNeededUnits(waiting: readonly string[], { systemd }: N
   const reached = await reach(waiting, factsOf, unit =>
     isUp(unit) ? [] : [...unit.wants, ...unit.requires, ...unit.bindsTo],
   );
-  const others = await Promise.all([...reached].filter(unit => !waiting.includes(unit)).map(factsOf));
+  // The rejoin guard notices the death of corosync only by becoming unneeded.
+  const names = [...reached].filter(unit => !waiting.includes(unit) && !isOfMuster(unit));
+  const others = await Promise.all(names.map(factsOf));
   return others.filter(({ stopWhenUnneeded }) => stopWhenUnneeded).map(({ id }) => id);
 }
 

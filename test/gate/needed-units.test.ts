@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { corosync } from '../../src/cluster/units.ts';
+import { guardUnit } from '../../src/engine/guard.ts';
 import { findNeededUnits } from '../../src/gate/needed-units.ts';
 import { boot } from './support/boot.ts';
 
@@ -13,4 +14,12 @@ test('finds the units with StopWhenUnneeded= that no active unit on the way keep
     ],
   });
   expect(await findNeededUnits([corosync], ports)).toEqual(['store.service']);
+});
+
+test('leaves out the rejoin guard, which must stop as soon as corosync has died', async () => {
+  const { ports } = await boot({
+    daemons: { corosync: { wants: [guardUnit] } },
+    units: [{ name: guardUnit, stopWhenUnneeded: true }],
+  });
+  expect(await findNeededUnits([corosync], ports)).toEqual([]);
 });
