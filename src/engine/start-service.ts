@@ -1,12 +1,12 @@
 /** Starts one service, and tries again after a failed attempt. */
 import pRetry, { AbortError, type Options as RetryOptions, type RetryContext } from 'p-retry';
 import { invocationOf, lastLog } from '../cluster/logs.ts';
-import { clusterDaemons, corosync, pacemaker } from '../cluster/units.ts';
+import { clusterDaemons, corosync, managerOf, pacemaker } from '../cluster/units.ts';
 import type { Backoff, Service } from '../config/config.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { clauses, listing } from '../lib/text.ts';
 import { isUp, SystemdError, type Job, type JobEnd, type Refusal } from '../systemd/systemd.ts';
-import { isRestarted, Stopped, type RunContext } from './context.ts';
+import { isRestarted, Stopped, unitsOf, type RunContext } from './context.ts';
 import { failedBy, type Ending, type FailedService } from './ending.ts';
 import {
   awaitJob,
@@ -98,7 +98,7 @@ export class Start {
   /** False for a service that was found running. A daemon that dies takes the stack down, which has its own attempts. */
   get canRetryAfterDeath(): boolean {
     const { unit, attempts } = this.service;
-    return this.#made > 0 && this.#made < attempts && !clusterDaemons.includes(unit) && !this.#pullsCorosyncUp();
+    return this.#made > 0 && this.#made < attempts && !clusterDaemons.includes(unit) && !this.#lostDaemon();
   }
 
   /** Counts the last attempt as failed, because the service has died straight after it, and makes the remaining ones. */
@@ -135,7 +135,7 @@ export class Start {
 
   /** Returns true if a retry can help after this error. It then announces p-retry's pause, and adds the jitter to it. */
   async #planRetry({ error, retryDelay }: RetryContext): Promise<boolean> {
-    if (!(error instanceof AttemptFailed) || this.#pullsCorosyncUp()) return false;
+    if (!(error instanceof AttemptFailed) || this.#lostDaemon()) return false;
     this.#lastFailure = error;
 
     const { ports, emit, stop } = this.#context;
@@ -160,20 +160,26 @@ export class Start {
 
   /** Returns a reason not to request the start again, if there is one. Call this before each further request. */
   async #objectionToRetry(): Promise<string | undefined> {
-    if (this.#pullsCorosyncUp()) return `${corosync} went down`;
+    const lost = this.#lostDaemon();
+    if (lost) return `${lost} went down`;
     if (this.service.unit === corosync) this.#unmet = await this.#waits?.beforeRetry();
     else if (clusterDaemons.includes(this.service.unit)) this.#unmet = await this.#waits?.stopOrders.heldNow();
     return this.#unmet?.reason;
   }
 
   /**
-   * True if corosync has gone down before this later service starts. muster then must not retry, because systemd would
-   * start corosync again without checking the prerequisites.
+   * Returns a daemon before this service that has gone down. muster then must not retry, because systemd could start
+   * that daemon again, without the prerequisites or against somebody's stop.
    */
-  #pullsCorosyncUp(): boolean {
-    const { unitStates, progress } = this.#context;
+  #lostDaemon(): string | undefined {
+    const { config, unitStates, progress } = this.#context;
     const { unit, evenIfHeld } = this.service;
-    return unit !== corosync && !evenIfHeld && progress.handled.has(corosync) && !isUp(unitStates.get(corosync));
+    if (evenIfHeld) return undefined;
+
+    const units = unitsOf(config);
+    const earlier = units.slice(0, units.indexOf(unit)).filter(other => progress.handled.has(other));
+    if (earlier.includes(corosync) && !isUp(unitStates.get(corosync))) return corosync;
+    return earlier.find(other => other === managerOf(config) && hasFallen(unitStates.get(other)));
   }
 
   /** Makes one attempt, and throws if that fails. */

@@ -46,6 +46,19 @@ describe('a service that dies straight after its start', () => {
       comes: [...firstStart, '2.3s failed 1'],
     },
     {
+      title: 'does not bring back a pacemaker that somebody has stopped',
+      ...withApi(),
+      units: [{ name: 'api.service', type: 'simple', starts: [dies, {}], requires: ['pacemaker.service'] }],
+      happens: { '3s': ({ systemd }) => systemd.administrator.stop('pacemaker.service') },
+      comes: [...firstStart, '3.3s held 3'],
+    },
+    {
+      title: 'gets its attempts while a later corosync still starts',
+      ...withApi({ dies: { after: 100, exitStatus: 1 } }, {}),
+      services: ['api.service', ...cluster],
+      comes: ['0s start api', '0s start corosync', '0.3s start pacemaker', ...againAt('2.1s'), '5.1s ready 0'],
+    },
+    {
       title: 'is not started again after a signal',
       ...withApi(dies, {}),
       happens: { '3s': world => world.signal('SIGTERM') },
