@@ -198,7 +198,6 @@ export class Verification {
         if (unit === corosync && failure.hopeless) lost.abort(new Error('pacemaker cannot work with this corosync'));
         await this.#fail(check, failure, signal);
       } else {
-        this.#watchForFall(check);
         if (unit === corosync) unitStates.when(unit, hasFallen, fell, this.#abandoned);
         if (unit === pacemaker && (await leaveStandby(this.#context, signal))) this.#reportCluster({ standby: false });
         check.result = { is: 'ready' };
@@ -236,7 +235,7 @@ export class Verification {
 
   /** Watches a ready service for its first seconds, because a start of Type=simple succeeds before the program has run. */
   async #earlyDeath(check: ServiceCheck, activeAt: Milliseconds, signal: AbortSignal): Promise<Failure | undefined> {
-    const { config, probes, progress, unitStates, ports, emit } = this.#context;
+    const { config, probes, progress, unitStates, ports } = this.#context;
     const { unit } = check;
     const left = Math.min(activeAt + earlyDeathTime, check.giveUpAt) - ports.clock.now();
     if (left <= 0 || !progress.started.has(unit) || unitStates.get(unit)?.subState === 'exited') return undefined;
@@ -244,9 +243,7 @@ export class Verification {
     if (check.result !== undefined || probes.readiness(unit, config.stack)) return undefined;
 
     await this.#untilFall(unit, signal, sleeping => ports.clock.sleep(left, sleeping));
-    const fall = await this.#fallOf(check);
-    if (fall) emit({ type: 'service-observed', unit, status: 'unmet', reason: 'it went down' });
-    return fall;
+    return this.#fallOf(check);
   }
 
   /**
@@ -273,6 +270,7 @@ export class Verification {
         if (status === 'met' && isUp(unitStates.get(unit))) {
           progress.ready.add(unit);
           emit({ type: 'service-ready', unit, detail: reason });
+          this.#watchForFall(check);
           return undefined;
         }
 

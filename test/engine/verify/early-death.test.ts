@@ -59,6 +59,18 @@ describe('a service that dies straight after its start', () => {
       comes: ['0s start api', '0s start corosync', '0.3s start pacemaker', ...againAt('2.1s'), '5.1s ready 0'],
     },
     {
+      title: 'must pass its check again after a restart that never shows it as failed',
+      units: [{ name: 'api.service', type: 'simple', stopTakes: 100 }],
+      services: [...cluster, { unit: 'api.service', ready: event('met').spec('api'), readyTimeout: 10_000 }],
+      happens: {
+        '0.1s': ({ host }) => host.files.put('/needs/api'),
+        '1.2s': ({ systemd }) => systemd.administrator.stop('api.service'),
+        '1.25s': ({ systemd }) => systemd.administrator.start('api.service'),
+        '1.3s': ({ host }) => host.files.remove('/needs/api'),
+      },
+      comes: [...firstStart, '10.3s failed 1'],
+    },
+    {
       title: 'is not started again after a signal',
       ...withApi(dies, {}),
       happens: { '3s': world => world.signal('SIGTERM') },
