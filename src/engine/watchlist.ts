@@ -2,6 +2,7 @@
  * Monitors all prerequisites. It begins to check each one once those in its `after` are done, and decides whether the
  * wait is over.
  */
+import { managerOf } from '../cluster/units.ts';
 import type { Prerequisite } from '../config/config.ts';
 import type { Observation } from '../kinds/condition.ts';
 import { needsCluster } from '../kinds/spec.ts';
@@ -124,9 +125,8 @@ export class Watchlist {
   /** Begins to check the prerequisites whose `after` entries are all done, and returns them. */
   #beginDue(candidates: readonly Watch[], statuses: WaitStatuses): Watch[] {
     const isPast = (name: string) => isSettled(this.#watches.get(name)?.prerequisite, statuses.get(name));
-    // Before pacemaker runs, asking it for a resource would only cost processes and use up the `timeout`.
     const canBeChecked = ({ after, spec }: Prerequisite): boolean =>
-      after.every(isPast) && (!needsCluster(spec) || stackOf(this.#context) === 'running');
+      after.every(isPast) && (!needsCluster(spec) || hasClusterStarted(this.#context));
     const due = candidates.filter(
       watch => watch.watchedAt === undefined && !watch.isOver && canBeChecked(watch.prerequisite),
     );
@@ -230,6 +230,14 @@ export class Watchlist {
   #where(test: (watch: Watch) => boolean): Watch[] {
     return [...this.#watches.values()].filter(test);
   }
+}
+
+/**
+ * Before that, asking for a resource would only cost processes and use up the `timeout`. It stays true while systemd
+ * restarts pacemaker, because nothing would begin the check afterwards.
+ */
+function hasClusterStarted(context: RunContext): boolean {
+  return stackOf(context) === 'running' || context.progress.handled.has(managerOf(context.config));
 }
 
 function isAnyLost(watches: readonly Watch[], statuses: WaitStatuses): boolean {
