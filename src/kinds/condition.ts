@@ -194,7 +194,7 @@ export interface CheckOptions extends Polling {
 /** The run that waits for a condition. */
 export interface WaitingRun {
   startOnce(unit: UnitToStart): void;
-  /** True if the unit starts with the cluster, because muster has parked it. */
+  /** True if the unit is on the list of those that start with the cluster. */
   isParked(unit: string): Promise<boolean>;
 }
 

@@ -3,8 +3,15 @@
  * its first client is often the cluster itself.
  */
 import { shellQuote } from '../lib/shell.ts';
-import type { Files } from '../ports.ts';
-import { socketsOf, type UnitDetails, type UnitFacts } from '../systemd/systemd.ts';
+import type { Files, Ports } from '../ports.ts';
+import {
+  isInactive,
+  socketsOf,
+  startIsQueued,
+  type Systemd,
+  type UnitDetails,
+  type UnitFacts,
+} from '../systemd/systemd.ts';
 import { met, unmet, type Observation, type WaitingRun } from './condition.ts';
 import type { UnitContext, UnitObservation } from './unit-condition.ts';
 
@@ -12,21 +19,26 @@ import type { UnitContext, UnitObservation } from './unit-condition.ts';
 export async function judgeIdleService(
   service: UnitDetails,
   context: UnitContext,
-  files: Files,
+  { files, systemd }: Pick<Ports, 'files' | 'systemd'>,
   run: WaitingRun | undefined,
 ): Promise<UnitObservation | undefined> {
   if (!isIdle(service)) return undefined;
-  const sockets = socketsOf(service);
-  if (sockets.length > 0) {
-    if (run && context.wasStopped) await recordStop(service, files);
-    const wasStopped = context.wasStopped || (await isStopRecorded(service, files));
-    return { ...judgeOnDemand(service, { ...context, wasStopped }), dependsOn: sockets };
+  if (run && (await isStoppedByParking(service, systemd, run))) {
+    const remedy = `to keep it running during a wait, replace its BindsTo= with PartOf=: systemctl edit --full ${shellQuote(service.name)}`;
+    return met(`${service.name} has run. It is bound to the waiting cluster, and starts again with it`, remedy);
   }
 
-  const { id, name, bindsTo } = service;
-  if (bindsTo.length === 0 || !hasRun(service) || !(await run?.isParked(id))) return undefined;
-  const remedy = `to keep it running during a wait, replace its BindsTo= with PartOf=: systemctl edit --full ${shellQuote(name)}`;
-  return met(`${name} has run. It is bound to the waiting cluster, and starts again with it`, remedy);
+  const sockets = socketsOf(service);
+  if (sockets.length === 0) return undefined;
+  if (run && context.wasStopped) await recordStop(service, files);
+  const wasStopped = context.wasStopped || (await isStopRecorded(service, files));
+  return { ...judgeOnDemand(service, { ...context, wasStopped }), dependsOn: sockets };
+}
+
+/** systemd stops a service once a unit in its BindsTo= has lost its start job. An earlier stop was somebody's order. */
+async function isStoppedByParking(service: UnitFacts, systemd: Systemd, run: WaitingRun): Promise<boolean> {
+  if (service.bindsTo.length === 0 || !hasRun(service) || !(await run.isParked(service.id))) return false;
+  return (await systemd.list(service.bindsTo)).some(unit => isInactive(unit) && !startIsQueued(unit));
 }
 
 function judgeOnDemand(service: UnitDetails, { starters, wasStopped }: UnitContext): Observation {

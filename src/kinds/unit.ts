@@ -108,7 +108,7 @@ function withServiceRules(rules: UnitRules, ports: Ports, run: WaitingRun | unde
     async byDetails(details, context) {
       const seen = await rules.byDetails(details, context);
       if (seen.status !== 'unmet') return seen;
-      return (await judgeIdleService(details, context, ports.files, run)) ?? seen;
+      return (await judgeIdleService(details, context, ports, run)) ?? seen;
     },
   };
 }

@@ -102,3 +102,12 @@ test('a service without a socket is not started', async () => {
   expect((await node.run('up')).code).toBe(124);
   expect(requestsOf(node)).toEqual([]);
 });
+
+test('a service that is bound to pacemaker is unmet if somebody stops it before muster has parked anything', async () => {
+  const file = 'version: 1\ndeadline: 30s\nprerequisites: [virt, { path: /srv/data }]\n';
+  const node = await boot({ file, enabled: [{ name: service, bindsTo: [pacemaker] }] });
+  node.systemctl(5000, 'stop', service);
+  dataComes(node, 10_000);
+  await node.run('up');
+  expect(node.startsOf(pacemaker)).toEqual([]);
+});

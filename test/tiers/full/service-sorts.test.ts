@@ -111,6 +111,18 @@ describe('a service that depends on the parked cluster', () => {
     await expectReady(node);
     await expectStartsAfter(node, 'pacemaker.service', store);
   });
+
+  it.concurrent('starts again with the cluster if it has BindsTo= and a socket', async ({ node }) => {
+    await addUnit(node, store, `[Unit]\nBindsTo=pacemaker.service\nBefore=pacemaker.service\n${runs}`);
+    await addUnit(node, 'store.socket', '[Socket]\nListenStream=/run/store.sock\n');
+    await bootWith(node, bootHasEnded);
+    await bootHasEnded.reach(node);
+    await node.systemctl('daemon-reload');
+    await node.waitForUnit(store, 'inactive');
+    await provideData(node);
+    await expectReady(node);
+    await expectStartsAfter(node, 'pacemaker.service', store);
+  });
 });
 
 describe('a service that requests pacemaker itself', () => {
