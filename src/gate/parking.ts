@@ -4,7 +4,7 @@
  */
 import { clusterDaemons } from '../cluster/units.ts';
 import type { Ports } from '../ports.ts';
-import { isUp, type UnitFacts } from '../systemd/systemd.ts';
+import { isUp, restartIsDue, startIsQueued, type UnitFacts } from '../systemd/systemd.ts';
 import { jobsBehindTheGate, unitsBehindTheGate, type QueuedUnit, type Services } from './behind-the-gate.ts';
 import { isOwed, mergeLists, readParked, writeParked, type ParkedUnit } from './parked-list.ts';
 import { startStandIn, stoppedWhileParked, watchedOf } from './stand-ins.ts';
@@ -24,7 +24,7 @@ export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): P
     .map(async (one): Promise<ParkedUnit> => {
       return { ...one, isWatched: one.role !== 'own' && (await startStandIn(one.unit, systemd)) };
     });
-  const listed = [...(await Promise.all(watching)), ...(await boundUnits(units, ports))];
+  const listed = [...(await Promise.all(watching)), ...(await boundUnits(units, ports, { orStarting: true }))];
 
   // Record the units on disk before removing their jobs, so that they can still be requested if muster is killed in
   // between.
@@ -50,10 +50,21 @@ export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): P
   return listed;
 }
 
-/** Returns the running units that systemd stops when these units lose their jobs. */
-export async function boundUnits(units: readonly QueuedUnit[], { systemd }: ParkingPorts): Promise<ParkedUnit[]> {
+/**
+ * Returns the running units that systemd stops when these units lose their jobs. `orStarting` adds those that it stops
+ * as soon as they have started.
+ */
+export async function boundUnits(
+  units: readonly QueuedUnit[],
+  { systemd }: ParkingPorts,
+  { orStarting = false } = {},
+): Promise<ParkedUnit[]> {
   const bound = await systemd.list([...new Set(units.flatMap(({ boundBy }) => boundBy))]);
-  return bound.filter(isUp).map(({ name }) => ({ unit: name, role: 'needs', isLate: false }));
+  const starting = orStarting ? bound.filter(unit => !isUp(unit) && (startIsQueued(unit) || restartIsDue(unit))) : [];
+  const details = await Promise.all(starting.map(({ name }) => systemd.details(name)));
+  // A oneshot that ends by itself must not run twice.
+  const lasting = details.filter(({ service }) => service?.type !== 'oneshot' || service.remainAfterExit);
+  return [...bound.filter(isUp), ...lasting].map(({ name }) => ({ unit: name, role: 'needs', isLate: false }));
 }
 
 /**

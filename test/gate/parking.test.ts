@@ -70,6 +70,17 @@ describe('parking', () => {
     expect(await one.parked()).toContain('bound.service needs');
   });
 
+  test.each([
+    ['notify', true],
+    ['oneshot', false],
+  ] as const)('lists a bound %s service that still starts: %s', async (type, isListed) => {
+    const node = await boot({
+      enabled: [{ name: 'bound.service', type, bindsTo: [pacemaker], starts: [{ takes: 9000 }] }],
+    });
+    await parkAll(node);
+    expect((await node.parked()).includes('bound.service needs')).toBe(isListed);
+  });
+
   test('keeps what was parked before, and lists no unit twice', async () => {
     const one = await boot({ enabled: [follows] });
     const earlier = [follows.name, 'earlier.service'].map(unit => ({ unit, role: 'follows', isLate: false }) as const);

@@ -123,6 +123,17 @@ describe('a service that depends on the parked cluster', () => {
     await expectReady(node);
     await expectStartsAfter(node, 'pacemaker.service', store);
   });
+
+  it.concurrent('starts again with the cluster if it has BindsTo= and is late itself', async ({ node }) => {
+    const untilParked = `/bin/sh -c 'while systemctl list-jobs | grep -q pacemaker; do sleep 0.2; done'`;
+    await addUnit(node, store, `[Unit]\nBindsTo=pacemaker.service\n${runs}ExecStartPre=${untilParked}\n`);
+    await bootWith(node, bootHasEnded);
+    await bootHasEnded.reach(node);
+    await node.waitForUnit(store, 'inactive');
+    await provideData(node);
+    await expectReady(node);
+    await node.waitForUnit(store);
+  });
 });
 
 describe('a service that requests pacemaker itself', () => {
