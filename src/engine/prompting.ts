@@ -162,7 +162,7 @@ async function startUnit(
   { note, signal }: Omit<Prompted, 'isAwaited'>,
 ): Promise<Job | undefined> {
   const { name: unit } = facts;
-  let request = await requestWithoutCluster(context, facts);
+  let request = await requestWithoutCluster(context, facts, signal);
   while ('refused' in request) {
     const other = await stopInTheWay(context, request.refused);
     if (other === undefined) {
@@ -171,7 +171,7 @@ async function startUnit(
     }
     note(`muster starts ${unit} as soon as ${other} has stopped`);
     await hasStopped(context, other, Infinity, signal);
-    request = await requestWithoutCluster(context, facts);
+    request = await requestWithoutCluster(context, facts, signal);
   }
 
   const noteEnd = (end: JobEnd) => {

@@ -1,7 +1,8 @@
 /** Starts the unit of a prerequisite, but not the services of the cluster that its unit file pulls in. */
-import { isUp, type JobRequest, type UnitFacts } from '../systemd/systemd.ts';
+import { untilAborted } from '../lib/async.ts';
+import { isUp, startIsQueued, type JobRequest, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
 import { unitsOf, type RunContext } from './context.ts';
-import { requestStart } from './job.ts';
+import { judgeJobEnd, requestStart } from './job.ts';
 
 /** muster follows a unit's dependencies through at most this many units. The limit only prevents an endless loop. */
 const mostUnits = 500;
@@ -24,17 +25,46 @@ export async function clusterServiceNeededBy(context: RunContext, unit: UnitFact
   return undefined;
 }
 
-export async function requestWithoutCluster(context: RunContext, unit: UnitFacts): Promise<JobRequest> {
+export async function requestWithoutCluster(
+  context: RunContext,
+  unit: UnitFacts,
+  signal: AbortSignal,
+): Promise<JobRequest> {
   const needless = requestedServices(context, unit);
   if (needless.length === 0) return requestStart(context, unit.name);
 
   // systemd can leave out only all dependencies of a start, so muster requests the others by themselves.
   const { systemd } = context.ports;
-  const others = [...unit.requires, ...unit.bindsTo, ...unit.wants].filter(name => !needless.includes(name));
-  for (const other of await systemd.list(others)) if (!isUp(other)) await requestStart(context, other.name);
+  const names = [...unit.requires, ...unit.bindsTo, ...unit.wants].filter(name => !needless.includes(name));
+  const others = (await systemd.list(names)).filter(other => !isUp(other));
+  // They are requested together, because systemd orders only jobs that are queued at the same time.
+  const starts = Promise.all(others.map(other => startDependency(context, other, unit)));
+  const failure = (await untilAborted(starts, signal)).find(Boolean);
+  if (failure) return failure;
+
   context.stop.signal.throwIfAborted();
   const refused = await systemd.startAlone(unit.name);
   return refused ? { refused } : { job: await systemd.follow(unit.name) };
+}
+
+/** Returns undefined once `unit` may start. Otherwise it returns what a plain start of `unit` would have given. */
+async function startDependency(
+  context: RunContext,
+  dependency: UnitState,
+  unit: UnitFacts,
+): Promise<JobRequest | undefined> {
+  const { systemd } = context.ports;
+  const { name } = dependency;
+  // A unit with RefuseManualStart= may have a job from the boot.
+  const request = startIsQueued(dependency) ? { job: await systemd.follow(name) } : await requestStart(context, name);
+  if (![...unit.requires, ...unit.bindsTo].includes(name)) return undefined;
+  if ('refused' in request) return request;
+  if (!unit.after.includes(name)) return undefined;
+
+  const end = await request.job.ended;
+  if (end.result === 'done' || judgeJobEnd(end).is === 'active') return undefined;
+  const failed = { result: 'dependency', unit: await systemd.details(unit.name) };
+  return { job: { id: request.job.id, ended: Promise.resolve(failed) } };
 }
 
 /** Returns the services of the cluster that the unit pulls in, although its unit file lets it start without them. */

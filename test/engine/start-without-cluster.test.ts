@@ -15,3 +15,15 @@ test.each<Partial<VirtualUnit>>([
   expect(node.startsOf('store.service')).toEqual([1000]);
   expect(node.startsOf(pacemaker)).toEqual([20_300]);
 });
+
+test.each<Partial<VirtualUnit>>([
+  { loadState: 'masked' },
+  { starts: [{ ends: 'assert-unmet' }] },
+  { starts: [{ takes: 1000, ends: { exitStatus: 1 } }] },
+])('it does not start without a required dependency that has %j', async fault => {
+  const store = { name: 'store.service', wants: [pacemaker], requires: [shelf.name], after: [shelf.name] };
+  const node = await lateBy(2000, { file: `${file}deadline: 10s\n`, units: [{ ...shelf, ...fault }, store] });
+  await node.run('up');
+  expect(node.startsOf(store.name)).toEqual([]);
+  expect(node.startsOf(pacemaker)).toEqual([]);
+});

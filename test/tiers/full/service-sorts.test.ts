@@ -163,6 +163,20 @@ describe('a service that requests pacemaker itself', () => {
     await provideData(node);
     await expectReady(node);
   });
+
+  it.concurrent('by Wants= is not started until a unit that it requires works', async ({ node }) => {
+    await node.write('/etc/systemd/system/shelf.service', `[Unit]\nAssertPathExists=/run/shelf\n${runs}`);
+    await node.write(
+      storeFile,
+      `[Unit]\nWants=pacemaker.service\nRequires=shelf.service\nAfter=shelf.service\n${runs}`,
+    );
+    await provideData(node);
+    await bootWith(node, bootWaits, '{ unit: store, start: true }');
+    await bootWaits.reach(node);
+    await node.write('/run/shelf', '');
+    await expectReady(node);
+    await expectStartsAfter(node, store, 'shelf.service');
+  });
 });
 
 it('a service that keeps crashing does not count, and the check warns of it', async ({ node }) => {
