@@ -4,7 +4,7 @@
  */
 import { corosync } from '../cluster/units.ts';
 import type { Ports } from '../ports.ts';
-import { isUp, SystemdError } from '../systemd/systemd.ts';
+import { isUp, startIsQueued, SystemdError } from '../systemd/systemd.ts';
 import { askOnce, reach } from './behind-the-gate.ts';
 import { standInOf, startStandIn } from './stand-ins.ts';
 import { isOfMuster } from './units.ts';
@@ -45,7 +45,13 @@ export async function keepNeeded(units: readonly string[], { files, systemd }: N
   }
 }
 
-/** Call this once the cluster runs, and so needs its units itself. */
+/** Call this once the cluster runs. The stand-in stays if a unit with `start: true` has nothing else that needs it. */
 export async function releaseNeeded({ files, systemd }: NeededPorts): Promise<void> {
-  if ((await files.type(dropIns)) !== undefined) await systemd.stopAlone(standIn);
+  if ((await files.type(dropIns)) === undefined) return;
+  for (const unit of (await systemd.unit(standIn)).wants) {
+    const { wantedBy, requiredBy, boundBy } = await systemd.unit(unit);
+    const users = await systemd.list([...wantedBy, ...requiredBy, ...boundBy].filter(user => user !== standIn));
+    if (!users.some(user => isUp(user) || startIsQueued(user))) return;
+  }
+  await systemd.stopAlone(standIn);
 }

@@ -102,6 +102,17 @@ describe('a service that depends on the parked cluster', () => {
     expect(await node.muster(['up'])).toMatchObject({ exitCode: 0 });
   });
 
+  it.concurrent('keeps running with StopWhenUnneeded= if only muster wants it', async ({ node }) => {
+    await node.write(storeFile, `[Unit]\nStopWhenUnneeded=yes\n${runs}`);
+    await provideData(node);
+    await bootWith(node, bootWaits, '{ unit: store, start: true }');
+    await expectReady(node);
+    expect(await node.muster(['check'])).toMatchObject({ exitCode: 0 });
+
+    await node.systemctl('stop', 'corosync');
+    await node.waitForUnit(store, 'inactive');
+  });
+
   it.concurrent('starts again with the cluster if it has BindsTo=', async ({ node }) => {
     await addUnit(node, store, `[Unit]\nBindsTo=pacemaker.service\nBefore=pacemaker.service\n${runs}`);
     await bootWith(node, bootHasEnded);
