@@ -191,16 +191,16 @@ export class Verification {
 
     try {
       const failure = await this.#untilWorking(check, signal);
-      if (failure && 'is' in failure) {
-        check.result = failure;
-      } else if (failure) {
-        if (unit === corosync && hasFallen(unitStates.get(unit))) fell();
-        if (unit === corosync && failure.hopeless) lost.abort(new Error('pacemaker cannot work with this corosync'));
-        await this.#fail(check, failure, signal);
-      } else {
+      if (!failure) {
         if (unit === corosync) unitStates.when(unit, hasFallen, fell, this.#abandoned);
         if (unit === pacemaker && (await leaveStandby(this.#context, signal))) this.#reportCluster({ standby: false });
         check.result = { is: 'ready' };
+      } else if ('is' in failure) {
+        check.result = failure;
+      } else {
+        if (unit === corosync && hasFallen(unitStates.get(unit))) fell();
+        if (unit === corosync && failure.hopeless) lost.abort(new Error('pacemaker cannot work with this corosync'));
+        await this.#fail(check, failure, signal);
       }
     } catch (error) {
       stop.signal.throwIfAborted();

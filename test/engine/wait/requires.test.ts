@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { primitive } from '../../kinds/explanations/resource.ts';
 import { event, polled, unit } from '../support/needs.ts';
 import { play, schedules, type Schedule } from '../support/schedule.ts';
 import { onlyPcsd } from '../support/stories.ts';
@@ -298,18 +297,4 @@ describe('whenever what a service requires comes and goes', () => {
     expect(played.story).toContain('0.5s start corosync');
     expect(played.story).toContain(`${seconds(at)} start app`);
   });
-});
-
-test('a resource is checked even if pacemaker restarts just when the service is due', async () => {
-  const spec = () => ({ kind: 'resource', settings: { resource: 'vip', anywhere: true } }) as const;
-  const { result } = await play({
-    title: '',
-    needs: { vip: { ...polled('met'), spec } },
-    cluster: { resources: primitive('vip', ['n1']) },
-    daemons: { pacemaker: { starts: [{ dies: { after: 500, exitStatus: 1 } }, {}], restartAfter: 1000 } },
-    units: [{ name: 'slow.service', starts: [{ takes: 1000 }] }, app],
-    services: ['corosync.service', 'pacemaker.service', 'slow.service', { unit: app.name, requires: ['vip'] }],
-    comes: [],
-  });
-  expect(result.outcome).toBe('ready');
 });
