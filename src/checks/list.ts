@@ -19,6 +19,7 @@ import { checkTransaction } from './boot/transaction.ts';
 import { checkRequirements, checkUnitSettings } from './boot/unit-settings.ts';
 import { examineCluster, examineDisk, examineRemoteNode } from './cluster/obstacles.ts';
 import type { Examined } from './cluster/resources/examine.ts';
+import { checkBoundServices } from './file/bound-services.ts';
 import { checkResourceCircles, checkResourceUnits, checkStartedWithDaemons } from './file/circular.ts';
 import {
   checkGap,
@@ -147,6 +148,7 @@ export const checks: readonly Row[] = [
   { cost: 'dear', advises: checkCommandOwners, subject: 'who can change the programs of commands' },
   { cost: 'dear', advises: checkRequiredTimeouts, subject: 'timeouts of required prerequisites' },
   { cost: 'dear', advises: checkGuesses, subject: 'entries of an earlier muster init' },
+  { cost: 'dear', advises: checkBoundServices, subject: 'services that are bound to a daemon' },
   { cost: 'dear', advises: withTools(checkOnDemand), subject: 'services that run on demand' },
   { cost: 'dear', advises: withTools(checkUntestedListeners), subject: 'services that are active before they work' },
   { cost: 'dear', advises: ifConfParses(checkWaitForAll), subject: 'whether the peers would wait for this node' },

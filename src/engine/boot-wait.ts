@@ -3,13 +3,14 @@
  * Whatever else happens ends it, because a node with parked jobs blocks nobody.
  */
 import { waitsOutside, type JobGraph } from '../gate/behind-the-gate.ts';
+import { boundPrerequisites } from '../gate/needed-units.ts';
 import { isRequestOfPrerequisite } from '../gate/requesters.ts';
 import { bootTarget, gateUnit, requestedTarget, unparkUnit, waitingTarget } from '../gate/units.ts';
 import { readWaitRecord, writeWaitRecord } from '../gate/wait-record.ts';
 import { clusterDaemons } from '../cluster/units.ts';
 import { awaitedUnits } from '../config/prerequisite-units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { isUp } from '../systemd/systemd.ts';
+import { isInactive, isUp, startIsQueued } from '../systemd/systemd.ts';
 import { daemonsOf, isGateShut, isRestarted, type RunContext } from './context.ts';
 
 /**
@@ -66,7 +67,7 @@ export class BootWait {
       if (ports.clock.now() < this.#since + Math.min(quietTime, config.bootWait)) return false;
     }
     if (this.#isStopBeingJudged() || (await this.#heedRequestOfPrerequisite())) return false;
-    return isLate || !(await this.#mayGoOn(graph)) || !(await this.#listen());
+    return !(await this.#mayGoOn(graph, isLate)) || !(await this.#listen());
   }
 
   /** True if the jobs stay queued for the next attempt of muster.service, as after a login that has failed once. */
@@ -76,7 +77,7 @@ export class BootWait {
     if (await this.#heedRequestOfPrerequisite()) return true;
     // This attempt still has to start pcsd.
     const holdsPcsdBack = config.services.some(({ unit, evenIfHeld }) => evenIfHeld && graph.has(unit));
-    if (holdsPcsdBack || ports.clock.now() >= this.#deadlineAt || !(await this.#mayGoOn(graph))) return false;
+    if (holdsPcsdBack || !(await this.#mayGoOn(graph, ports.clock.now() >= this.#deadlineAt))) return false;
     return (await this.#hasJobsAhead(graph)) || this.#listen();
   }
 
@@ -135,14 +136,24 @@ export class BootWait {
     }
   }
 
-  async #mayGoOn(graph: JobGraph): Promise<boolean> {
+  async #mayGoOn(graph: JobGraph, isPastDeadline: boolean): Promise<boolean> {
     const { config, ports, progress } = this.#context;
     const now = ports.clock.now();
     if (this.#state === 'spent' || this.isPointless) return false;
-    if (now >= this.#since + config.bootWait || now < progress.pausedUntil) return false;
+    const isTimeUp = isPastDeadline || now >= this.#since + config.bootWait || now < progress.pausedUntil;
+    if (isTimeUp && !(await this.#wouldStopPrerequisite(graph))) return false;
     if (daemonsOf(config).some(unit => !graph.has(unit))) return false;
     if ([...awaitedUnits(config, { beforeCorosync: true })].some(unit => graph.has(unit))) return false;
     return this.isListening || this.#canHearRequests();
+  }
+
+  /** True if parking would stop a service that the cluster waits for, so that its port would never open. */
+  async #wouldStopPrerequisite(graph: JobGraph): Promise<boolean> {
+    const { config, ports, progress } = this.#context;
+    const awaited = awaitedUnits(config, { beforeCorosync: true });
+    const daemons = daemonsOf(config).flatMap(unit => progress.facts.get(unit) ?? []);
+    const bound = daemons.flatMap(daemon => boundPrerequisites(daemon, awaited)).filter(unit => !graph.has(unit));
+    return bound.length > 0 && (await ports.systemd.list(bound)).some(unit => !isInactive(unit) || startIsQueued(unit));
   }
 
   /** False if a request has come already, or if an edited or older unit would not report one. */

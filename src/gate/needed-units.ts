@@ -4,7 +4,7 @@
  */
 import { corosync } from '../cluster/units.ts';
 import type { Ports } from '../ports.ts';
-import { isUp, startIsQueued, SystemdError } from '../systemd/systemd.ts';
+import { isUp, startIsQueued, SystemdError, type UnitFacts } from '../systemd/systemd.ts';
 import { askOnce, reach } from './behind-the-gate.ts';
 import { standInOf, startStandIn } from './stand-ins.ts';
 import { isOfMuster } from './units.ts';
@@ -54,4 +54,14 @@ export async function releaseNeeded({ files, systemd }: NeededPorts): Promise<vo
     if (!users.some(user => isUp(user) || startIsQueued(user))) return;
   }
   await systemd.stopAlone(standIn);
+}
+
+/**
+ * Returns the units with BindsTo= on the daemon that the file awaits, or that the daemon starts after. No stand-in helps
+ * them, because they run only while the daemon runs or has a job.
+ */
+export function boundPrerequisites({ boundBy, before, after }: UnitFacts, awaited: ReadonlySet<string>): string[] {
+  return boundBy.filter(
+    unit => !isOfMuster(unit) && !before.includes(unit) && (awaited.has(unit) || after.includes(unit)),
+  );
 }

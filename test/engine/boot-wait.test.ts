@@ -155,3 +155,12 @@ test('a boot waits only once, even if the gate shuts again before systemd has fi
   expect(await one.queued(gateUnit, pacemaker)).toEqual([]);
   await run.end();
 });
+
+test.each([
+  ['waits beyond bootWait and deadline for a bound service before pacemaker', [pacemaker], 200_300],
+  ['ends in time beside a bound service that the cluster does not need', [], 20_000],
+])('the boot %s', async (_, before, endsAt) => {
+  const enabled = [{ name: 'store.service', bindsTo: [pacemaker], before }];
+  const node = await lateBy(200_000, { file: waitsForData('bootWait: 20s\ndeadline: 1min\n'), enabled });
+  expect(await timesOf(node)).toEqual([endsAt, 200_300]);
+});

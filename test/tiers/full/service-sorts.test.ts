@@ -113,10 +113,27 @@ describe('a service that depends on the parked cluster', () => {
     await node.waitForUnit(store, 'inactive');
   });
 
+  it.concurrent('keeps its port open beyond bootWait if it has BindsTo=', async ({ node }) => {
+    await addUnit(node, store, '[Unit]\nBindsTo=pacemaker.service\n[Service]\nExecStart=/bin/nc -lk 127.0.0.1 7000\n');
+    await bootWith(node, bootHasEnded, '{ all: [{ unit: store }, { tcp: "127.0.0.1:7000" }] }');
+    await bootWaits.reach(node);
+    await node.systemctl('daemon-reload');
+    await expectClusterWaits(node);
+    await provideData(node);
+    await expectReady(node);
+    expect(await startsOf(node, store)).toBe(1);
+  });
+
+  /** A prerequisite after multi-user.target makes muster park in spite of a bound service. */
+  async function bootAndPark(node: LabNode): Promise<void> {
+    await addUnit(node, 'last.service', `[Unit]\nAfter=multi-user.target\n${runs}`);
+    await bootWith(node, bootHasEnded, '{ all: [{ unit: store }, { unit: last }] }');
+    await bootHasEnded.reach(node);
+  }
+
   it.concurrent('starts again with the cluster if it has BindsTo=', async ({ node }) => {
     await addUnit(node, store, `[Unit]\nBindsTo=pacemaker.service\nBefore=pacemaker.service\n${runs}`);
-    await bootWith(node, bootHasEnded);
-    await bootHasEnded.reach(node);
+    await bootAndPark(node);
     await node.systemctl('daemon-reload');
     await provideData(node);
     await expectReady(node);
@@ -126,8 +143,7 @@ describe('a service that depends on the parked cluster', () => {
   it.concurrent('starts again with the cluster if it has BindsTo= and a socket', async ({ node }) => {
     await addUnit(node, store, `[Unit]\nBindsTo=pacemaker.service\nBefore=pacemaker.service\n${runs}`);
     await addUnit(node, 'store.socket', '[Socket]\nListenStream=/run/store.sock\n');
-    await bootWith(node, bootHasEnded);
-    await bootHasEnded.reach(node);
+    await bootAndPark(node);
     await node.systemctl('daemon-reload');
     await node.waitForUnit(store, 'inactive');
     await provideData(node);
@@ -138,8 +154,7 @@ describe('a service that depends on the parked cluster', () => {
   it.concurrent('starts again with the cluster if it has BindsTo= and is late itself', async ({ node }) => {
     const untilParked = `/bin/sh -c 'while systemctl list-jobs | grep -q pacemaker; do sleep 0.2; done'`;
     await addUnit(node, store, `[Unit]\nBindsTo=pacemaker.service\n${runs}ExecStartPre=${untilParked}\n`);
-    await bootWith(node, bootHasEnded);
-    await bootHasEnded.reach(node);
+    await bootAndPark(node);
     await node.waitForUnit(store, 'inactive');
     await provideData(node);
     await expectReady(node);
