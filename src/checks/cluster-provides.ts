@@ -1,8 +1,8 @@
 /** Lists the paths, addresses, links and units that resources provide. A prerequisite must not wait for them. */
-import type { Cib, Resource } from '../cluster/cib.ts';
+import { unitsOfResource, type Cib, type Resource } from '../cluster/cib.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import type { Ports } from '../ports.ts';
-import { completeUnitName, simplifyPath } from '../systemd/unit-name.ts';
+import { simplifyPath } from '../systemd/unit-name.ts';
 
 export interface Provided {
   readonly by: Resource;
@@ -26,7 +26,7 @@ export function clusterProvides(cib: Cib | undefined, drbd: readonly string[] = 
     const type = by.agent.split(':').at(-1) ?? '';
     const value = (name: string) => by.parameters.get(name) ?? '';
     const paths = pathsOf(type, value, drbd);
-    return { by, paths, addresses: addressesOf(by), links: linksOf(type, value), units: unitsOf(by) };
+    return { by, paths, addresses: addressesOf(by), links: linksOf(type, value), units: unitsOfResource(by) };
   });
 }
 
@@ -124,12 +124,6 @@ function addressesOf({ agent, parameters }: Resource): string[] {
 function linksOf(type: string, value: (name: string) => string): string[] {
   if (type === 'iface-vlan') return [value('vlan_name') || `${value('vlan_interface')}.${value('vlan_id')}`];
   return type === 'iface-bridge' ? [value('bridge_name')] : [];
-}
-
-function unitsOf({ agent }: Resource): string[] {
-  const [kind, ...name] = agent.split(':');
-  if (agent === 'ocf:heartbeat:nfsserver') return ['nfs-server.service'];
-  return (kind === 'systemd' || kind === 'service') && name.length > 0 ? [completeUnitName(name.join(':'))] : [];
 }
 
 /** True if the resource provides `path` or a folder above it. */

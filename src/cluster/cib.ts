@@ -1,6 +1,7 @@
 /** Reads the resources and options of the cluster from the CIB on this node's disk. */
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Files } from '../ports.ts';
+import { completeUnitName } from '../systemd/unit-name.ts';
 import {
   cibElements,
   named,
@@ -190,4 +191,11 @@ export function isFencingOn({ options }: Pick<Cib, 'options'>): boolean {
 export function lacksFenceDevice({ options }: Pick<Cib, 'options'>, resources: readonly { agent: string }[]): boolean {
   if (!isFencingOn({ options }) || pacemakerFlag(options.get('have-watchdog') ?? '') === true) return false;
   return !resources.some(({ agent }) => agent.startsWith('stonith:'));
+}
+
+/** Returns the systemd units that Pacemaker starts for the resource. */
+export function unitsOfResource({ agent }: Resource): string[] {
+  const [kind, ...name] = agent.split(':');
+  if (agent === 'ocf:heartbeat:nfsserver') return ['nfs-server.service'];
+  return (kind === 'systemd' || kind === 'service') && name.length > 0 ? [completeUnitName(name.join(':'))] : [];
 }

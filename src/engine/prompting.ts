@@ -2,6 +2,7 @@
  * Helps a prerequisite to become met while muster waits. It starts units that have `start: true`, and repeats actions
  * such as an iSCSI login.
  */
+import { readCib, unitsOfResource } from '../cluster/cib.ts';
 import { keepNeeded } from '../gate/needed-units.ts';
 import type { Action, UnitToStart } from '../kinds/condition.ts';
 import { ignoreAbort, scope, untilAborted, within } from '../lib/async.ts';
@@ -72,6 +73,20 @@ export async function startPrerequisite(
   return undefined;
 }
 
+/** Starts a service as its first client would, unless it is a resource, which may be running on another node. */
+export async function startOnDemand(
+  context: RunContext,
+  toStart: UnitToStart,
+  prompted: Omit<Prompted, 'isAwaited'>,
+): Promise<Job | 'would-start' | undefined> {
+  // A CIB that muster cannot read must not keep the node down.
+  const [cib] = await Promise.allSettled([readCib(context.ports.files)]);
+  const resources = cib.status === 'fulfilled' ? (cib.value?.resources ?? []) : [];
+  if (!resources.flatMap(unitsOfResource).includes(toStart.unit)) return startOnce(context, toStart, prompted);
+  prompted.note(`muster does not start ${toStart.unit}, because it is a resource of the cluster`);
+  return undefined;
+}
+
 async function startAfterFailures(
   context: RunContext,
   toStart: UnitToStart,
@@ -121,7 +136,7 @@ async function untilStartIsDue(
  * Asks systemd once to start a prerequisite's unit, and returns undefined if no job was created. Waits while D-Bus is
  * down.
  */
-export async function startOnce(
+async function startOnce(
   context: RunContext,
   { unit, look }: UnitToStart,
   prompted: Omit<Prompted, 'isAwaited'>,

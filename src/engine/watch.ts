@@ -6,7 +6,7 @@ import { ignoreAbort, untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isBoot, isRestarted, type RunContext } from './context.ts';
 import type { PrerequisiteSnapshot, WaitStatus } from './decide-wait.ts';
-import { repeatAction, startOnce, startPrerequisite } from './prompting.ts';
+import { repeatAction, startOnDemand, startPrerequisite } from './prompting.ts';
 
 export const notYet: Observation = { status: 'unknown', reason: 'not checked yet' };
 /**
@@ -123,7 +123,7 @@ export class Watch {
   }
 
   async #startOnDemand(unit: UnitToStart): Promise<void> {
-    const started = await startOnce(this.#context, unit, { note: this.#note, signal: this.#end.signal });
+    const started = await startOnDemand(this.#context, unit, { note: this.#note, signal: this.#end.signal });
     if (started === 'would-start') await this.#skipInDryRun(startedByMuster);
   }
 

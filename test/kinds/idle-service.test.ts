@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { cibPath } from '../../src/cluster/cib.ts';
 import { pacemaker } from '../../src/cluster/units.ts';
+import { cib, primitive } from '../checks/support/cib.ts';
 import { boot, dataComes, type Boot } from '../gate/support/boot.ts';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 
@@ -32,6 +34,13 @@ describe('a service that runs on demand', () => {
       expect((await node.run('check')).out).toContain('has run, and virt.socket');
     },
   );
+
+  test('is left to Pacemaker if it is a resource', async () => {
+    const node = await bootWith();
+    node.world.host.files.put(cibPath, { text: cib(primitive('virt', 'systemd:virt')) });
+    expect((await node.run('up')).code).toBe(124);
+    expect(requestsOf(node)).toEqual([]);
+  });
 
   test('gets no request if it has a job', async () => {
     const node = await bootWith({ initially: 'starting' });

@@ -5,6 +5,7 @@ import { listSocketUnits } from '../../outlook/listeners.ts';
 import type { Commands } from '../../ports.ts';
 import { unitType } from '../../systemd/unit-name.ts';
 import type { NodeFacts } from '../node-facts.ts';
+import { startedLater } from './units.ts';
 
 export async function checkOnDemand(node: NodeFacts, commands: Commands, signal: AbortSignal): Promise<Finding[]> {
   const entries = prerequisiteUnits(node.config);
@@ -14,7 +15,8 @@ export async function checkOnDemand(node: NodeFacts, commands: Commands, signal:
 
   const states = await node.states(entries.map(({ unit }) => unit));
   const activated = new Set((await listSocketUnits(commands, signal)).flat());
-  const onDemand = services.filter(unit => activated.has(states.get(unit)?.id ?? unit));
+  const resources = await startedLater(node);
+  const onDemand = services.filter(unit => !resources.includes(unit) && activated.has(states.get(unit)?.id ?? unit));
   return onDemand.map(unit => {
     const message = `${unit} can run on demand. muster starts it once if nothing else does, and it stays met while its socket listens`;
     return { code: 'on-demand', severity: 'note', message, remedy: 'nothing to do' };
