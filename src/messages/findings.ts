@@ -134,7 +134,7 @@ export const findings = {
     'Nothing. To wait only for the socket, name the socket unit in its place.',
   ),
   'listener-untested': note(
-    'A service of `Type=simple`, `exec` or `idle` is active as soon as its process runs. It may open its port or socket much later. No entry tests that, so the cluster may start before the service works.',
+    'A service of `Type=simple`, `exec` or `idle` is active as soon as its process runs. It may open its port or socket much later. A oneshot that only groups other units is active even if they have failed. No entry tests the port, so the cluster may start before the service works.',
     'Add the line in the finding. Keep the entry of the unit, so that systemd stops it after pacemaker.',
   ),
   'crash-loop': warning(

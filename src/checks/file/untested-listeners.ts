@@ -3,7 +3,7 @@ import { behindTheGate } from '../../config/behind-the-gate.ts';
 import { asName, nameOfUnit, uniqueNames } from '../../config/derived-name.ts';
 import { lineToAdd } from '../../config/line-to-add.ts';
 import { defaultFile } from '../../config/load-config.ts';
-import { prerequisiteUnits, type PrerequisiteUnit } from '../../config/prerequisite-units.ts';
+import { awaitedUnits, prerequisiteUnits, type PrerequisiteUnit } from '../../config/prerequisite-units.ts';
 import { decodeText } from '../../config/source-text.ts';
 import { serverOf } from '../../kinds/http.ts';
 import { readLinks } from '../../kinds/ip.ts';
@@ -15,7 +15,9 @@ import type { Finding } from '../../messages/findings.ts';
 import { isAddressOf, readListeners } from '../../outlook/listeners.ts';
 import type { Commands } from '../../ports.ts';
 import { unitOfProcess } from '../../systemd/process-unit.ts';
+import type { UnitState } from '../../systemd/systemd.ts';
 import { collect, type NodeFacts } from '../node-facts.ts';
+import { startedLater } from './units.ts';
 
 type Server = { readonly host: string; readonly port: number };
 
@@ -30,21 +32,44 @@ export async function checkUntestedListeners(
 ): Promise<Finding[]> {
   const entries = prerequisiteUnits(node.config);
   const states = await node.states(entries.map(({ unit }) => unit));
-  const running = entries.filter(
-    ({ unit, state, alternative }) => state === 'active' && !alternative && states.get(unit)?.subState === 'running',
+  const active = entries.filter(
+    ({ unit, state, alternative }) =>
+      state === 'active' && !alternative && /^(running|exited)$/.test(states.get(unit)?.subState ?? ''),
   );
-  const listeners = running.length === 0 ? [] : await readUnitListeners(node, commands, signal);
+  const listeners = active.length === 0 ? [] : await readUnitListeners(node, commands, signal);
+  const tests = node.config.prerequisites.flatMap(({ spec }) => leavesOf(spec));
 
-  return collect(running, async entry => {
-    const addresses = listeners.filter(({ unit }) => unit === states.get(entry.unit)?.id).map(({ address }) => address);
-    if (addresses.length === 0 || hasCommandBehind(entry, node)) return [];
-    const { type = '' } = (await node.settings(entry.unit)) ?? {};
-    if (!typesWithoutReadiness.includes(type)) return [];
+  return collect([...Map.groupBy(listeners, ({ unit }) => unit)], async ([listener, sockets]) => {
+    const addresses = sockets.map(({ address }) => address);
+    for (const test of tests) if (await testsAny(test, addresses, node, { commands, signal })) return [];
 
-    const tests = node.config.prerequisites.flatMap(({ spec }) => leavesOf(spec));
-    for (const test of tests) if (await testsAny(test, addresses, node, commands, signal)) return [];
-    return describeUntested(entry, type, addresses, node);
+    return collect(active, async entry => {
+      const state = states.get(entry.unit);
+      const reason = state && (await whyActiveTooSoon(state, listener, node));
+      return reason === undefined || hasCommandBehind(entry, node)
+        ? []
+        : describeUntested(entry, reason, addresses, node);
+    });
   });
+}
+
+/** Returns undefined if the awaited unit has nothing to do with the `listener`, or is active only once that works. */
+async function whyActiveTooSoon(
+  { name, id, subState }: UnitState,
+  listener: string,
+  node: NodeFacts,
+): Promise<string | undefined> {
+  if (listener === id) {
+    const { type = '' } = (await node.settings(name)) ?? {};
+    return typesWithoutReadiness.includes(type)
+      ? `${name} has Type=${type}, so it is active before it works`
+      : undefined;
+  }
+
+  // Debian's postgresql.service only runs /bin/true, and each database is a part of it.
+  if (subState !== 'exited' || !(await node.unit(listener)).partOf.includes(id)) return undefined;
+  const isCovered = awaitedUnits(node.config).has(listener) || (await startedLater(node)).includes(listener);
+  return isCovered ? undefined : `${name} is active even if its part ${listener} has failed`;
 }
 
 /** muster cannot tell what a command tests. One that the file ties to the unit counts as its test. */
@@ -57,14 +82,15 @@ async function readUnitListeners(
   { files }: NodeFacts,
   commands: Commands,
   signal: AbortSignal,
-): Promise<{ readonly address: string; readonly unit: string | undefined }[]> {
+): Promise<{ readonly address: string; readonly unit: string }[]> {
   const listeners = await collect(['tcp', 'unix'] as const, family => readListeners(family, commands, signal));
   // A socket of systemd, which is process 1, keeps its clients waiting until the service works.
   const own = listeners.filter(({ isStream, pids }) => isStream && !pids.includes('1'));
   return collect(own, async ({ address, pids: [pid] }) => {
     // A service with a private /tmp or its own root listens on paths that muster cannot reach.
     if (pid === undefined || (address.startsWith('/') && (await files.type(address)) !== 'socket')) return [];
-    return [{ address, unit: await unitOfProcess(pid, files) }];
+    const unit = await unitOfProcess(pid, files);
+    return unit === undefined ? [] : [{ address, unit }];
   });
 }
 
@@ -72,8 +98,7 @@ async function testsAny(
   { kind, settings }: ConditionSpec,
   addresses: readonly string[],
   node: NodeFacts,
-  commands: Commands,
-  signal: AbortSignal,
+  { commands, signal }: { readonly commands: Commands; readonly signal: AbortSignal },
 ): Promise<boolean> {
   if (kind === 'unix') return addresses.some(address => isAddressOf({ path: settings.unix }, address));
   if (kind === 'path') return addresses.some(address => isAddressOf({ path: settings.path }, address));
@@ -90,7 +115,7 @@ async function testsAny(
 
 async function describeUntested(
   { unit, prerequisite }: PrerequisiteUnit,
-  type: string,
+  reason: string,
   addresses: readonly string[],
   { config, saved }: NodeFacts,
 ): Promise<Finding[]> {
@@ -106,7 +131,7 @@ async function describeUntested(
     steps.push(`name the new entry in each \`requires\` that has ${prerequisite.name}`);
   if (test.mayBeRandom) steps.unshift('make sure that this port is the same at each start');
 
-  const message = `${unit} has Type=${type}, so it is active before it works. It listens on ${test.address}, but no entry waits for that`;
+  const message = `${reason}. No entry waits until it listens on ${test.address}`;
   return [{ code: 'listener-untested', severity: 'note', message, remedy: steps.join('; ') }];
 }
 
@@ -114,8 +139,12 @@ async function describeUntested(
 function chooseTest(
   addresses: readonly string[],
 ): { kind: 'tcp' | 'unix'; address: string; mayBeRandom: boolean } | undefined {
-  const rank = ({ host }: Server): number => (isLoopback(host) ? Number(host.includes(':')) : 2);
-  const servers = addresses.flatMap(toServer).toSorted((a, b) => a.port - b.port || rank(a) - rank(b));
+  const rank = ({ host, port }: Server): number => {
+    if (port >= firstRandomPort) return 3;
+    if (!isLoopback(host)) return 2;
+    return host.includes(':') ? 1 : 0;
+  };
+  const servers = addresses.flatMap(toServer).toSorted((a, b) => rank(a) - rank(b) || a.port - b.port);
   const [server] = servers;
   const path = addresses.find(address => address.startsWith('/'));
   const mayBeRandom = server === undefined || server.port >= firstRandomPort;

@@ -33,7 +33,13 @@ async function remediesFor(addresses: readonly string[], store: Store = {}): Pro
 
   const file = `prerequisites: ${entries}\n`;
   const units = {
-    'store.service': { activeState: 'active', subState: 'running', service: plainService({ type }) },
+    'store.service': {
+      activeState: 'active',
+      subState: 'running',
+      service: plainService({ type }),
+      partOf: ['group.service'],
+    },
+    'group.service': { activeState: 'active', subState: 'exited' },
   } as const;
   const node = { ...factsWith({ file, units, files: { 'muster.yaml': file } }), files };
   return (await checkUntestedListeners(node, commands, new AbortController().signal)).map(({ remedy }) => remedy);
@@ -42,7 +48,7 @@ async function remediesFor(addresses: readonly string[], store: Store = {}): Pro
 test.each([
   [['0.0.0.0:7000'], '`{ tcp: "127.0.0.1:7000" }`'],
   [['[::]:7000'], '`{ tcp: "[::1]:7000" }`'],
-  [['10.0.0.1:7000', '[::1]:7000', '127.0.0.1:7000'], '`{ tcp: "127.0.0.1:7000" }`'],
+  [['10.0.0.1:80', '[::1]:7000', '127.0.0.1:7000'], '`{ tcp: "127.0.0.1:7000" }`'],
   [['*:41234', '10.0.0.1:7000'], '`{ tcp: "10.0.0.1:7000" }`'],
   [['*:41234', '/run/store.sock'], '`{ unix: /run/store.sock }`'],
   [['*:41234'], 'the same at each start'],
@@ -51,6 +57,7 @@ test.each([
 });
 
 test.each([
+  ['[group]', '127.0.0.1:7000'],
   ['{ store: store.service }', '`store-listens: { tcp: "127.0.0.1:7000" }`'],
   ['[{ unit: store, required: false, timeout: 1min }]', 'timeout: 1min, required: false }`'],
   ['[store]\nservices: [corosync, pacemaker, { unit: pcsd, requires: [store] }]', 'each `requires` that has store'],
@@ -67,6 +74,7 @@ test.each<Store>([
   { entries: '[store, { command: [ask-store], after: [store] }]' },
   { entries: '[{ unit: store, state: inactive }]' },
   { type: 'notify' },
+  { type: 'notify', entries: '[group, store]' },
   { owners: '("store",pid=77,fd=3),("systemd",pid=1,fd=9)' },
 ])('there is no note for %j', async store => {
   expect(await remediesFor(['*:7000', '/run/store.sock'], store)).toEqual([]);

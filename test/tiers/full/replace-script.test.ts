@@ -44,13 +44,14 @@ async function switchScriptOff(node: LabNode): Promise<string> {
   return path === undefined ? 'true' : `cp -p /root/original ${path}`;
 }
 
-async function install(node: LabNode, { service, starter }: ScriptSite): Promise<void> {
+async function install(node: LabNode, { service, starter, port }: ScriptSite): Promise<void> {
   await bringUncompressed(currentPackageOnHost(dpkg), node, '/root/muster.deb');
   await node.execChecked(dpkg.install('/root/muster.deb'));
   expect(await shell(node, 'muster init')).toContain(starter);
   await addEntry(node, `mine: ${service}`);
   for (const { code, remedy } of await findingsOf(node))
     if (code === 'listener-untested') await addEntry(node, remedy.split('`').at(-2) ?? '');
+  expect(/127\.0\.0\.1:(\d+)/.exec(await node.read(file))?.[1]).toBe(port?.toString());
   expect(await shell(node, 'muster install')).toContain(starter);
 }
 

@@ -5,6 +5,8 @@ import { dropIn } from '../../lab/support/site.ts';
 export interface ScriptSite {
   readonly title: string;
   readonly service: string;
+  /** The port for which `muster plan` has to give a line. */
+  readonly port?: number;
   readonly exitsWhenIdle?: boolean;
   /** A shell command that succeeds once the service works. */
   readonly probe: string;
@@ -30,6 +32,7 @@ export const scriptSites: readonly ScriptSite[] = [
   {
     title: 'a unit runs a shell script, after a Type=simple service',
     service: 'memcached.service',
+    port: 11211,
     probe: 'nc -z 127.0.0.1 11211',
     delay: [
       'memcached.service',
@@ -69,6 +72,7 @@ exit 0
   {
     title: "root's crontab runs a script with functions, after a oneshot",
     service: 'postgresql.service',
+    port: 5432,
     probe: 'pg_isready',
     delay: ['postgresql@.service', `ExecStartPre=/bin/sh -c '${whileLate}'`],
     files: {
