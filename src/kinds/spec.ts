@@ -95,7 +95,7 @@ export function kindOf({ kind }: PartSpec): Kind<unknown> {
 }
 
 /** Wraps the check of a prerequisite so that each of its results passes through `filter`. */
-function filtered(condition: Condition, filter: (seen: Observation) => Observation): Condition {
+export function filtered(condition: Condition, filter: (seen: Observation) => Observation): Condition {
   return {
     ...condition,
     look: async signal => filter(await condition.look(signal)),

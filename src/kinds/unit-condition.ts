@@ -91,7 +91,10 @@ export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Con
     function check(): void {
       const thisCheck = (latestCheck += 1);
       const byState = latest && rules.byState(latest, history);
-      if (byState && !(byState instanceof Promise)) return report(byState);
+      if (byState && !(byState instanceof Promise)) {
+        report(byState);
+        return;
+      }
 
       // muster retries the request for the unit's details if it fails. A new event comes when systemd is back after an
       // outage, but not after a single lost D-Bus call.

@@ -248,7 +248,7 @@ function explainDown(details: UnitDetails, starterUnits: readonly string[]): Obs
   if (skipped) return unmet(`${name} ${skipped.fact}`, skipped.remedy);
   if (details.service?.result === 'exec-condition') return unmet(`${name} ${fact}`, remedy);
   if (starters !== '') return unmet(`${name} is inactive, and ${starters} will start it`);
-  return unmet(`${name} is inactive`, howToStart(details));
+  return unmet(`${name} is inactive`, howToStart(details), 'not-started');
 }
 
 function howToStart({ name, unitFileState, refuseManualStart }: UnitDetails): string {

@@ -9,6 +9,8 @@ type UnitReasonCode =
   | 'awaits-client'
   /** The service runs again after a crash, but not yet for long enough. */
   | 'just-restarted'
+  /** The unit is inactive, and nothing is about to start it. */
+  | 'not-started'
   /** A mount point has neither a line in /etc/fstab nor a unit. */
   | 'no-mount-unit'
   /** Somebody has cancelled or replaced the start job of the unit. */

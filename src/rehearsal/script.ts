@@ -7,8 +7,8 @@ import { corosync, pacemaker, pacemakerRemote, pcsd } from '../cluster/units.ts'
 import { diagnose } from '../diagnose/diagnosis.ts';
 import { withoutQuorum } from '../checks/cluster/missing-peers.ts';
 import type { Probes } from '../engine/probes.ts';
-import { met, pollingCondition, unmet, type Condition, type Polling } from '../kinds/condition.ts';
-import { conditionOf, describeSpec, kindOf, partsOf, type ConditionSpec } from '../kinds/spec.ts';
+import { met, pollingCondition, unmet, type Condition, type Observation, type Polling } from '../kinds/condition.ts';
+import { conditionOf, describeSpec, filtered, kindOf, partsOf, type ConditionSpec } from '../kinds/spec.ts';
 import type { Files, Ports } from '../ports.ts';
 import { asMember } from '../services/corosync.ts';
 import { pcsdSocket, readinessOf } from '../services/known-services.ts';
@@ -73,7 +73,15 @@ function scriptedConditions(scriptedNode: ScriptedNode): Probes['condition'] {
     return set;
   });
   return (spec, polling) =>
-    conditionOf(spec, polling, scriptedNode.ports, part => bySettings.get(part.settings)?.(polling));
+    filtered(
+      conditionOf(spec, polling, scriptedNode.ports, part => bySettings.get(part.settings)?.(polling)),
+      withoutAdviceToEnable,
+    );
+}
+
+/** A rehearsal does not read the real unit, which may well be enabled. */
+function withoutAdviceToEnable(seen: Observation): Observation {
+  return seen.reasonCode === 'not-started' ? unmet(seen.reason) : seen;
 }
 
 interface Switchable {
