@@ -48,8 +48,8 @@ describe('a prerequisite that is met after three hours', () => {
         quorate; DC n1
 
       Findings
-        note     not-at-boot: muster.service is not installed, so nothing starts the
-                 cluster at boot
+        note     not-at-boot: muster.service is not installed, so muster does not
+                 start the cluster at boot
                  -> to start it at boot:
                       muster install
       "

@@ -110,8 +110,8 @@ src/engine/boot-wait.ts:
     becomes: this.#since = ports.clock.now();
   pcsd-held-between-attempts:
     means: pcsd stays behind the gate after a failed attempt
-    code: if (holdsPcsdBack || ports
-    becomes: if (ports
+    code: if (holdsPcsdBack ||
+    becomes: if (
   boot-waits-through-pause:
     means: cron and monitoring stay down for the whole pause after a crash
     code: '|| now < progress.pausedUntil'

@@ -511,7 +511,7 @@ src/engine/start-service.ts:
   pacemaker-pulls-corosync-in:
     test: test/engine/start-service/hopeless.test.ts
     means: another attempt of pacemaker brings up a corosync that nobody has looked at
-    code: unit !== corosync && !evenIfHeld && progress.handled.has(corosync) && !isUp(unitStates.get(corosync))
+    code: earlier.includes(corosync) && !isUp(unitStates.get(corosync))
     becomes: 'false'
   found-active-started:
     test: test/engine/bring-up/found-up.test.ts
