@@ -36,7 +36,7 @@ export function describeStarter(starter: Starter): string {
 /** Never advises `disable --now`, because the ExecStop= of such a unit may stop the cluster. */
 export function toSwitchOff(starter: Starter): string {
   if (starter.toDisable.length > 0)
-    return `switch it off, but do not stop it: systemctl disable ${shellLine(starter.toDisable)}`;
+    return `switch the script off without a stop, which may stop the cluster too: systemctl disable ${shellLine(starter.toDisable)}`;
 
   const edits = editsOf(starter);
   const steps = [...Map.groupBy(edits, instructionFor)].map(
@@ -76,7 +76,8 @@ function editsOf(starter: Starter): Edit[] {
 
 /** A comment in place of a command would leave a loop, an `if` or a service empty, which is an error. `true` does not. */
 function instructionFor({ place: { syntax, word }, isShared }: Edit): string {
-  if (isShared || syntax === 'python') return 'keep a copy of the file, and remove only the start of the cluster at';
+  if (isShared) return 'keep a copy of the file, and remove only the start of the cluster at';
+  if (syntax === 'python') return 'keep a copy of the file, and write `pass` in place of the start at';
   if (syntax === 'cron') return 'comment out the job at';
   if (syntax === 'shell') return `put the word \`true\` before ${quote(word)} at`;
   return word === 'ExecStart' ? 'put `/bin/true` before the command at' : `comment out the whole ${word}= at`;
