@@ -141,7 +141,8 @@ export interface NetworkFailure {
 }
 
 export type Connection =
-  { readonly open: true; readonly address: string } | ({ readonly open: false } & NetworkFailure);
+  | { readonly open: true; readonly address: string }
+  | ({ readonly open: false } & NetworkFailure);
 
 export interface HttpAnswer {
   readonly status: number;

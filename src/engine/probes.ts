@@ -74,7 +74,8 @@ const interval: Milliseconds = 250;
 const mostChecks = 20;
 
 type StandbyResult =
-  { readonly is: 'left'; readonly node: string } | { readonly is: 'failed'; readonly reason: string };
+  | { readonly is: 'left'; readonly node: string }
+  | { readonly is: 'failed'; readonly reason: string };
 
 /**
  * Takes this node out of standby by deleting pacemaker's permanent and transient `standby` attributes. Then confirms

@@ -153,7 +153,8 @@ function shown(url: string): string {
 }
 
 type Authorities =
-  { readonly type: 'read'; readonly pem: string } | { readonly type: 'unusable'; readonly observation: Observation };
+  | { readonly type: 'read'; readonly pem: string }
+  | { readonly type: 'unusable'; readonly observation: Observation };
 
 /** Reads the PEM file of `ca`. Each check reads it again, because the file may come with a mount. */
 async function readAuthorities(path: string, { files }: Ports): Promise<Authorities> {

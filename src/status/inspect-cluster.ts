@@ -7,7 +7,8 @@ import { isUp } from '../systemd/systemd.ts';
 import type { Observer } from './observer.ts';
 
 export type ClusterInspection =
-  { readonly is: 'seen'; readonly overview: ClusterOverview } | { readonly is: 'unseen'; readonly reason: string };
+  | { readonly is: 'seen'; readonly overview: ClusterOverview }
+  | { readonly is: 'unseen'; readonly reason: string };
 
 /** Asks pacemaker on this node about all nodes of the cluster. */
 export async function inspectCluster(caller: Observer, signal: AbortSignal): Promise<ClusterInspection> {

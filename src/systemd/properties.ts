@@ -4,7 +4,14 @@ import { redactWords } from '../lib/redact.ts';
 
 export type LoadState = 'loaded' | 'not-found' | 'masked' | 'bad-setting' | 'error' | 'stub' | 'merged';
 export type ActiveState =
-  'active' | 'reloading' | 'inactive' | 'failed' | 'activating' | 'deactivating' | 'maintenance' | 'refreshing';
+  | 'active'
+  | 'reloading'
+  | 'inactive'
+  | 'failed'
+  | 'activating'
+  | 'deactivating'
+  | 'maintenance'
+  | 'refreshing';
 
 /** A job in systemd's queue. `type` is undefined if only a signal has reported the job. */
 export interface QueuedJob {

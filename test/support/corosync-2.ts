@@ -54,11 +54,17 @@ export const twoRings =
 export const multicast = (votes = 2, bindnetaddr = '10.77.0.0') =>
   totem(ring(0, `		bindnetaddr: ${bindnetaddr}\n		mcastaddr: 239.20.30.40\n`)) + logging + quorum(votes);
 
-const members = ['10.77.0.11', '10.77.0.12', '10.77.0.13'].map(each => `		member {\n			memberaddr: ${each}\n		}\n`);
-export const memberLists = totem(ring(0, `${members.join('')}		bindnetaddr: 10.77.0.0\n`) + udpu) + logging + quorum(3);
+const members = ['10.77.0.11', '10.77.0.12', '10.77.0.13'].map(
+  each => `		member {\n			memberaddr: ${each}\n		}\n`,
+);
+export const memberLists =
+  totem(ring(0, `${members.join('')}		bindnetaddr: 10.77.0.0\n`) + udpu) + logging + quorum(3);
 
 export const withDevice =
   totem(ring(0, '') + udpu) +
   logging +
   nodelist(['10.77.0.11'], ['10.77.0.12']) +
-  quorum(3, '	device {\n		votes: 1\n		model: net\n		net {\n			tls: on\n			host: 10.9.0.5\n			port: 5403\n			algorithm: ffsplit\n		}\n	}\n');
+  quorum(
+    3,
+    '	device {\n		votes: 1\n		model: net\n		net {\n			tls: on\n			host: 10.9.0.5\n			port: 5403\n			algorithm: ffsplit\n		}\n	}\n',
+  );

@@ -169,17 +169,16 @@ describe('a service that requests pacemaker itself', () => {
   };
   for (const [where, text] of Object.entries(units))
     for (const phase of phases)
-      it.concurrent(
-        `in ${where} comes up with the cluster, with ${phase.fields.split('\n')[0] ?? ''}`,
-        async ({ node }) => {
-          await addUnit(node, store, text);
-          await provideData(node);
-          await bootWith(node, phase);
-          expect(await awaitBootRun(node)).toBe('active');
-          await node.waitForUnit(store);
-          expect(await startsOf(node, store)).toBe(1);
-        },
-      );
+      it.concurrent(`in ${where} comes up with the cluster, with ${phase.fields.split('\n')[0] ?? ''}`, async ({
+        node,
+      }) => {
+        await addUnit(node, store, text);
+        await provideData(node);
+        await bootWith(node, phase);
+        expect(await awaitBootRun(node)).toBe('active');
+        await node.waitForUnit(store);
+        expect(await startsOf(node, store)).toBe(1);
+      });
 
   it.concurrent('by Wants= is started without the cluster', async ({ node }) => {
     await node.write(storeFile, `[Unit]\nWants=pacemaker.service\nBefore=pacemaker.service\n${runs}`);

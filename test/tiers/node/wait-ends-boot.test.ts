@@ -59,23 +59,22 @@ describe.runIf(isFull)('the boot ends', () => {
 });
 
 describe('after the boot has ended', () => {
-  it.concurrent(
-    'a unit after multi-user.target runs again with the cluster only if it has failed',
-    async ({ node }) => {
-      await addUnit(node, 'last.service', oneshot('After=multi-user.target', usesCluster));
-      await addUnit(
-        node,
-        'done.service',
-        '[Unit]\nAfter=multi-user.target\n[Service]\nType=oneshot\nExecStart=/bin/true\n',
-      );
-      await bootInto(node, bootHasEnded);
-      await node.waitForUnit('last.service', 'failed');
-      await provideData(node);
-      await expectStartsAfter(node, 'last.service', 'pacemaker.service');
-      await untilFallbackHasEnded(node);
-      expect(await startsOfAll(node, ['last.service', 'done.service'])).toEqual([2, 1]);
-    },
-  );
+  it.concurrent('a unit after multi-user.target runs again with the cluster only if it has failed', async ({
+    node,
+  }) => {
+    await addUnit(node, 'last.service', oneshot('After=multi-user.target', usesCluster));
+    await addUnit(
+      node,
+      'done.service',
+      '[Unit]\nAfter=multi-user.target\n[Service]\nType=oneshot\nExecStart=/bin/true\n',
+    );
+    await bootInto(node, bootHasEnded);
+    await node.waitForUnit('last.service', 'failed');
+    await provideData(node);
+    await expectStartsAfter(node, 'last.service', 'pacemaker.service');
+    await untilFallbackHasEnded(node);
+    expect(await startsOfAll(node, ['last.service', 'done.service'])).toEqual([2, 1]);
+  });
 
   it.runIf(isFull).concurrent(
     'a finished oneshot runs no second time, but sbd and the guard start',
