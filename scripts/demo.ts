@@ -1,32 +1,27 @@
-/** Installs muster on a real node, reboots it, and shows how it waits for a late SAN. */
+/** Installs muster on a real node, reboots it, and shows how it waits for a late service and retries corosync. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { buildDebianTree, defaultSuite } from '../test/harnesses/lab/debian-tree.ts';
 import { Lab } from '../test/harnesses/lab/lab.ts';
 import type { LabNode } from '../test/harnesses/lab/lab-node.ts';
-import { addLatePort, awaitBootRun, killPcsdSoon } from '../test/tiers/lab/support/site.ts';
-
-const config = `version: 1
-prerequisites:
-  san:  { tcp: "127.0.0.1:3260" }
-  data: { mount: /srv/data }
-`;
-/** The SAN answers this many seconds after each boot. */
-const sanDelay = 8;
+import { awaitBootRun, dropIn, killPcsdSoon } from '../test/tiers/lab/support/site.ts';
+import { config, lateSeconds, story, title } from './demo-story.ts';
 
 const files: Readonly<Record<string, string>> = {
   '/etc/muster/muster.yaml': config,
-  '/etc/fstab': 'tmpfs /srv/data tmpfs nofail,x-systemd.requires=san-login.service 0 0\n',
   '/etc/systemd/network/10-ring.network':
     '[Match]\nName=host0\n[Network]\nAddress=10.77.0.11/24\nLinkLocalAddressing=no\n',
-  '/etc/systemd/system/san-login.service': `[Unit]
-DefaultDependencies=no
-[Service]
-Type=oneshot
-RemainAfterExit=yes
-ExecStart=/bin/sh -c 'until nc -z 127.0.0.1 3260; do sleep 0.5; done'
+  '/etc/systemd/system/mystore.service': `[Service]
+ExecStartPre=/bin/sleep ${lateSeconds}
+ExecStart=/bin/nc -l -k 127.0.0.1 7000
+[Install]
+WantedBy=multi-user.target
 `,
 };
-const units = ['srv-data.mount', 'corosync.service', 'pacemaker.service'];
+const failsOnce = `[Service]
+ExecStart=
+ExecStart=/bin/sh -c 'mkdir /run/corosync-has-failed 2>/dev/null && exit 1; exec /usr/sbin/corosync -f'
+`;
+const units = ['mystore.service', 'corosync.service', 'pacemaker.service'];
 
 buildDebianTree(defaultSuite);
 const began = performance.now();
@@ -40,8 +35,9 @@ await setUpCluster(node);
 title('muster install');
 await show(node, ['/opt/muster-src/bin/node', '/opt/muster-src/dist/muster.mjs', 'install']);
 
-title(`The node reboots, and its SAN is ${sanDelay} s late: journalctl -u muster`);
+title(`The node reboots. ${story}: journalctl -u muster`);
 await node.poweroff();
+await dropIn(node, 'corosync.service', failsOnce);
 await node.boot();
 const state = await followBootRun(node);
 
@@ -59,20 +55,14 @@ process.exitCode = state === 'active' ? 0 : 1;
 /** Leaves a running cluster, as an administrator has it before muster. */
 async function setUpCluster(target: LabNode): Promise<void> {
   for (const [path, text] of Object.entries(files)) await target.write(path, text);
-  await addLatePort(target, 3260, sanDelay);
   await killPcsdSoon(target);
   await target.boot();
   await target.waitForBoot();
-  await target.systemctl('enable', '--quiet', '--now', 'systemd-networkd', 'corosync', 'pacemaker', 'pcsd');
-  await target.waitForUnit('srv-data.mount');
+  await target.systemctl('enable', '--quiet', '--now', 'systemd-networkd', 'mystore', 'corosync', 'pacemaker', 'pcsd');
 }
 
 async function systemOf(target: LabNode): Promise<string> {
   return /^PRETTY_NAME="(.+)"$/m.exec(await target.read('/usr/lib/os-release'))?.[1] ?? 'Linux';
-}
-
-function title(text: string): void {
-  console.log(`\n== ${text}\n`);
 }
 
 async function show(target: LabNode, argv: readonly string[]): Promise<void> {
@@ -85,7 +75,7 @@ async function show(target: LabNode, argv: readonly string[]): Promise<void> {
  * unit, because systemd logs the end of a start only while that has a job.
  */
 async function followBootRun(target: LabNode): Promise<string> {
-  const ending = awaitBootRun(target, 60_000);
+  const ending = awaitBootRun(target, 120_000);
   for (;;) {
     const state = await Promise.race([ending, sleep(250, undefined)]);
     if (state !== undefined) await target.execChecked(['journalctl', '--sync']);

@@ -24,11 +24,25 @@ test('the demo builds the one tree that it boots and names, and its node becomes
   const release = await readFile(join(cache, trees[0] ?? '', 'usr/lib/os-release'), 'utf8');
   expect(release).toContain(`PRETTY_NAME="${/^== A node with (.+?),/m.exec(stdout)?.[1] ?? ''}"`);
   expect(section(stdout, 'muster install')).toMatch(/^After a reboot this node starts$/m);
-  expect(section(stdout, 'The node reboots')).toMatch(/^san: met after [^]*^ready after /m);
+  expect(section(stdout, 'The node reboots')).toMatch(
+    /^mystore: met after [^]*^corosync.service: attempt 1 ended [^]*^ready after /m,
+  );
   expect(stdout).not.toMatch(/cannot tell|to do:/);
   expect(stdout.match(/see: muster status/g)).toHaveLength(1);
   expect(section(stdout, 'muster report')).toMatch(/^READY after /m);
   expect(section(stdout, 'pcs status')).toMatch(/Online: \[ n1 \]/);
+});
+
+test('without CAP_SYS_ADMIN, the demo simulates the same start and says why', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'muster-demo-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const checkout = join(folder, 'checkout');
+  await copySource(checkout);
+
+  const limited = ['setpriv', '--bounding-set=-sys_admin', '--inh-caps=-sys_admin'];
+  const stdout = await runChecked([...limited, 'env', `--chdir=${checkout}`, 'npm', 'run', 'demo']);
+  expect(stdout).toMatch(/^mystore: met after 8s[^]*^corosync.service: attempt 1 ended [^]*READY after /m);
+  expect(section(stdout, 'This start was simulated')).toContain('CAP_SYS_ADMIN');
 });
 
 /** The demo builds a dist/ of its own there, so it can neither use nor disturb the one of the other tests. */
