@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config';
+import { passedFiles } from './scripts/test-results.ts';
 import { isFull } from './test/harnesses/lab/debian-tree.ts';
 
 /** For what hangs, and not for what is slow on a machine with much else to do. */
@@ -10,7 +11,7 @@ const besideEachOther = { maxWorkers: 3, sequence: { groupOrder: 1 }, testTimeou
 /** lintian, the packers and pcs compute for long within a time limit, which they miss beside busy nodes. */
 const needTheMachine = ['test/tiers/full/packages.test.ts', 'test/tiers/full/same-conf.test.ts'];
 
-/** `npm test` may take 15 minutes on two cores, and has no time for these files. */
+/** `npm test` may take 10 minutes on two cores, and has no time for these files. */
 const notInQuickSet = [
   'test/tiers/node/{bus,events,finding-sites,findings,flapping-link,init-sites,network-kinds}.test.ts',
   'test/tiers/node/{orders,run-findings,signals,site-needs,stop-order,told-at-boot}.test.ts',
@@ -18,7 +19,8 @@ const notInQuickSet = [
   'test/tiers/lab/{more-services,obstacles,pause,qdevice,recover,recover-fenced,resource-unit}.test.ts',
   'test/tiers/lab/{same-at-boot,sandbox,share,stopped-resources}.test.ts',
 ];
-const leftOut = isFull ? [] : notInQuickSet;
+/** `npm run test:full` continues where its last call on the same code has ended. */
+const leftOut = isFull ? passedFiles(process.env['MUSTER_RESULTS']) : notInQuickSet;
 
 /**
  * `unit` needs nothing but Node, `browser` chromium, `systemd` a private real manager, `lab` real cluster nodes (both root). `full` and `alone` have
@@ -59,6 +61,7 @@ export default defineConfig({
         test: {
           name: 'systemd',
           include: ['test/tiers/systemd/**/*.test.ts'],
+          exclude: leftOut,
           ...besideEachOther,
         },
       },
@@ -84,7 +87,7 @@ export default defineConfig({
         test: {
           name: 'full',
           include: ['test/tiers/full/**/*.test.ts'],
-          exclude: needTheMachine,
+          exclude: [...needTheMachine, ...leftOut],
           ...besideEachOther,
         },
       },
@@ -104,6 +107,7 @@ export default defineConfig({
         test: {
           name: 'alone',
           include: needTheMachine,
+          exclude: leftOut,
           maxWorkers: 1,
           sequence: { groupOrder: 2 },
           testTimeout: patience,

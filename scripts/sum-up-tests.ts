@@ -1,68 +1,36 @@
 /**
- * The last lines of `npm test`: each failure with where it is and the first line of what it says, then `12 passed, 1 failed, 2 skipped`. Reads the
- * folder into which scripts/test writes for each part a NAME.log, a NAME.json if vitest ran it, and a NAME.failed if it failed.
+ * The last lines of `npm test`: the flaky files, each failure with the first line of what it says, and then `12 passed, 1 failed, 2 skipped`.
+ * Reads the folder of scripts/test, which has the results of the files, a NAME.log for each part, and a NAME.failed if that has failed.
  */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
-import { stripVTControlCharacters } from 'node:util';
-
-interface Report {
-  readonly numPassedTests: number;
-  readonly numPendingTests: number;
-  readonly numTodoTests: number;
-  readonly testResults: readonly {
-    readonly name: string;
-    readonly status: string;
-    readonly message: string;
-    readonly assertionResults: readonly {
-      readonly status: string;
-      readonly fullName: string;
-      readonly failureMessages: readonly string[] | null;
-    }[];
-  }[];
-}
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { firstLine, readResults } from './test-results.ts';
 
 /** The tail of a long output is often all that is seen. */
-const mostTold = 30;
+const mostShown = 30;
 const [folder = ''] = process.argv.slice(2);
-const names = readdirSync(folder);
-const reports = new Map(
-  names
-    .filter(name => name.endsWith('.json'))
-    .map(name => [name.replace(/\.json$/, ''), JSON.parse(readFileSync(join(folder, name), 'utf8')) as Report]),
-);
+const results = readResults(folder);
+const ofFiles = results.flatMap(result => result.failures);
+const failedParts = readdirSync(folder).flatMap(name => /^(.*)\.failed$/.exec(name)?.[1] ?? []);
+const failures = [...ofFiles, ...failedParts.flatMap(describePart)];
 
-const failures = [...reports.values()].flatMap(failuresOf);
-for (const name of names.filter(name => name.endsWith('.failed')).map(name => name.replace(/\.failed$/, ''))) {
-  const report = reports.get(name);
-  if (report && failuresOf(report).length > 0) continue;
-  const log = join(folder, `${name}.log`);
-  const lines = existsSync(log) ? readFileSync(log, 'utf8').trim().split('\n') : [];
-  failures.push(`${name}: ${firstLine(lines.find(line => /fail|error/i.test(line)) ?? lines.at(-1) ?? '')}`);
+for (const result of results) {
+  if (result.failures.length === 0 && result.earlierFailure !== undefined)
+    console.log(`Flaky, passed only at a later try: ${result.earlierFailure}`);
 }
+for (const failure of failures.slice(0, mostShown)) console.log(`FAILED: ${failure}`);
+if (failures.length > mostShown) console.log(`and ${failures.length - mostShown} more`);
 
-for (const failure of failures.slice(0, mostTold)) console.log(`FAILED: ${failure}`);
-if (failures.length > mostTold) console.log(`and ${failures.length - mostTold} more`);
-const sum = (count: (report: Report) => number) =>
-  [...reports.values()].reduce((all, report) => all + count(report), 0);
-const skipped = sum(report => report.numPendingTests + report.numTodoTests);
-console.log(
-  `${sum(report => report.numPassedTests)} passed, ${failures.length} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`,
-);
+const sum = (key: 'passed' | 'skipped'): number => results.reduce((all, result) => all + result[key], 0);
+const skipped = sum('skipped') > 0 ? `, ${sum('skipped')} skipped` : '';
+console.log(`${sum('passed')} passed, ${failures.length} failed${skipped}`);
 process.exitCode = failures.length > 0 ? 1 : 0;
 
-function failuresOf({ testResults }: Report): string[] {
-  return testResults.flatMap(({ name, status, message, assertionResults }) => {
-    const file = relative(process.cwd(), name);
-    const failed = assertionResults
-      .filter(test => test.status === 'failed')
-      .map(test => `${file} > ${test.fullName}: ${firstLine(test.failureMessages?.[0] ?? '')}`);
-    // One that could not be loaded, or whose preparation failed, has no failed test.
-    return failed.length === 0 && status === 'failed' ? [`${file}: ${firstLine(message)}`] : failed;
-  });
-}
-
-function firstLine(text: string): string {
-  const line = stripVTControlCharacters(text).trim().split('\n')[0] ?? '';
-  return line.length > 300 ? `${line.slice(0, 300)}…` : line;
+/** Returns nothing for a part whose failed tests are named already. */
+function describePart(name: string): string[] {
+  const log = readFileSync(join(folder, `${name}.log`), 'utf8');
+  if (ofFiles.some(failure => log.includes(failure))) return [];
+  const lines = log.trim().split('\n');
+  const line = lines.find(text => /fail|error/i.test(text)) ?? lines.at(-1) ?? '';
+  return [`${name}: ${firstLine(line.replace(/^FAILED: /, ''))}`];
 }
