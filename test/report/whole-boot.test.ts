@@ -37,9 +37,9 @@ describe('a prerequisite that is met after three hours', () => {
         met       3h 1min  san              10.9.0.1:3260 is open
 
       Services                            requested          active           ready
-        corosync.service   ready     3h 1min 38.25s  3h 1min 38.55s  3h 1min 38.55s
+        corosync.service   ready     3h 1min 50.11s  3h 1min 50.41s  3h 1min 50.41s
           in the membership (1 node), quorate
-        pacemaker.service  ready     3h 1min 38.55s  3h 1min 38.55s  3h 1min 40.55s
+        pacemaker.service  ready     3h 1min 50.41s  3h 1min 50.41s  3h 1min 52.41s
           node n1 is online; DC is n1
         pcsd.service       ready, was up
           answers on /run/pcsd.socket
@@ -72,7 +72,7 @@ describe('a prerequisite that is met after three hours', () => {
   test('--run, the JSON and the older metrics stay with one run', async () => {
     const boot = await repaired();
     expect(headOf((await boot.run('report', '--run', '7')).out)).toMatchInlineSnapshot(`
-      "READY after 1min 3s on n1: every service works
+      "READY after 1min 15s on n1: every service works
         why:     corosync.service, pacemaker.service, pcsd.service are up and work
         boot:    began 3h before this run; all of it: muster report
         started: 2025-01-01 03:00:37 UTC, by systemd, exit code 0"
@@ -81,7 +81,7 @@ describe('a prerequisite that is met after three hours', () => {
     expect(durationMs).toBeLessThan(120_000);
     expect(earlier?.waits).toEqual([expect.objectContaining({ kind: 'prerequisite', name: 'san' })]);
     const { out } = await boot.run('report', '--format', 'prometheus');
-    expect(out).toMatch(/^muster_run_duration_seconds 6\d\b/m);
+    expect(out).toMatch(/^muster_run_duration_seconds 7\d\b/m);
     expect(out).toMatch(/^muster_boot_duration_seconds 109\d\d\b/m);
   });
 

@@ -12,7 +12,7 @@ export interface StuckBoot extends CliNode {
   byHand(...argv: string[]): Promise<Ended>;
 }
 
-export function stuckBoot(more: string = '', otherEntries: string = ''): StuckBoot {
+export function stuckBoot(more: string = '', otherEntries: string = '', every: string = '2s'): StuckBoot {
   const statusLines: string[] = [];
   let trigger: 'boot' | 'manual' = 'boot';
   const system: Partial<System> = {
@@ -20,7 +20,7 @@ export function stuckBoot(more: string = '', otherEntries: string = ''): StuckBo
     notify: ([status = '']) => Promise.resolve(void statusLines.push(status)),
   };
   const one = node({
-    file: `version: 1\ndeadline: 30s\n${more}prerequisites:\n  san: { tcp: "${san}" }\n${otherEntries}`,
+    file: `version: 1\ndeadline: 30s\n${more}prerequisites:\n  san: { tcp: "${san}", every: ${every} }\n${otherEntries}`,
     system,
   });
   one.world.host.network.set(san, 'refused');
@@ -35,7 +35,8 @@ export function stuckBoot(more: string = '', otherEntries: string = ''): StuckBo
 
 /** Runs one attempt after the other, until the boot has lasted at least this long. */
 export async function stuckFor(duration: number, more?: string): Promise<StuckBoot> {
-  const boot = stuckBoot(more);
+  // Nearly all the time of such a test goes into the checks of the SAN.
+  const boot = stuckBoot(more, '', '20s');
   const { clock } = boot.world.host;
   for (const end = clock.now() + duration; clock.now() < end; await clock.advance(1000)) await boot.run('up');
   return boot;
