@@ -35,7 +35,6 @@ const distributionRuntime = '/usr/bin/node';
  * muster.service comes after the files that it needs. Throws InstallError.
  */
 export async function programFiles(context: InstallContext): Promise<DesiredFile[]> {
-  const manPages = await context.manPages();
   const scripts = Object.entries(unitScripts).map(([name, text]) =>
     textFile(scriptPath(name), 'a script of the units', text, 0o755),
   );
@@ -46,11 +45,20 @@ export async function programFiles(context: InstallContext): Promise<DesiredFile
   return [
     ...(await commandFiles(context)),
     textFile(byHand.schema, 'the JSON Schema of the prerequisites file, for editors', schemas.file),
-    textFile(`${manFolder}/man8/muster.8`, 'the man page of muster', manPages.command),
-    textFile(`${manFolder}/man5/muster.yaml.5`, 'the man page of the prerequisites file', manPages.file),
+    ...(await manPageFiles(context)),
     ...scripts,
     ...names.map(unitFile),
   ];
+}
+
+/** Leaves out a page whose path is a link, because `npm install -g` has then put the page there. */
+async function manPageFiles(context: InstallContext): Promise<DesiredFile[]> {
+  const manPages = await context.manPages();
+  const pages = [
+    textFile(`${manFolder}/man8/muster.8`, 'the man page of muster', manPages.command),
+    textFile(`${manFolder}/man5/muster.yaml.5`, 'the man page of the prerequisites file', manPages.file),
+  ];
+  return collect(pages, async page => ((await context.files.entry(page.path))?.type === 'symlink' ? [] : [page]));
 }
 
 export function unitFile(name: string): DesiredFile {

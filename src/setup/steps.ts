@@ -10,7 +10,7 @@ import { UserError } from '../messages/catalogue.ts';
 import type { Commands, Files, Program } from '../ports.ts';
 import type { Systemd } from '../systemd/systemd.ts';
 import { asPlanned, type Change } from './changes.ts';
-import { recordPath, replacedFolder } from './layout.ts';
+import { manFolder, recordPath, replacedFolder } from './layout.ts';
 
 export interface InstallContext {
   readonly systemd: NodeFactsPorts['systemd'] & Pick<Systemd, 'unitFiles' | 'enable' | 'disable' | 'reload' | 'start'>;
@@ -144,6 +144,8 @@ function writeStep(files: Files, { path, what, mode, content }: DesiredFile, toS
  */
 export async function planRemoval(files: Files, known: FileRecord): Promise<FileChange> {
   const { path, replaced } = known;
+  // muster writes no links. npm may have put one in place of a man page.
+  if (path.startsWith(manFolder) && (await files.entry(path))?.type === 'symlink') return { path, intent: known };
   const there = await files.digest(path);
   if (there && isEdited(known, there)) return { path, intent: known, kept: true };
   // Nothing needs undoing if the original file is already back, or if there was no original and muster's file is gone.

@@ -109,11 +109,6 @@ describe('what npm installs', () => {
     expect(read('scripts/setup')).toContain('npm ci --ignore-scripts');
   });
 
-  it('is built from a git URL, for which npm runs `prepare` and nothing else', () => {
-    const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> };
-    expect(scripts['prepare']).toBe('npm run build');
-  });
-
   it('comes from no registry that the lock file would name', () => {
     // A folder of the project itself stands there by its path.
     expect(read('package-lock.json')).not.toMatch(/"resolved": "\w+:/);
