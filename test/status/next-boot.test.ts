@@ -61,7 +61,7 @@ describe('on a node that would not come back', () => {
 
 test('a disabled cluster is no warning of the check', async () => {
   const one = await changedNode({ units: [] });
-  expect((await one.run('status')).out).toContain('After a reboot nothing would start the cluster');
+  expect((await one.run('status')).out).toContain('After a reboot neither systemd nor muster would start the cluster');
   expect((await one.run('status', '--check')).code).toBe(0);
 });
 

@@ -33,6 +33,10 @@ export async function checkStarter(node: BootNode): Promise<Result[]> {
 
 /** muster cannot tell whether a script reaches its line, so a start script leaves the verdict open. */
 async function unlessScripted(message: string, command: string, node: BootNode): Promise<Result[]> {
+  // The search reads every unit and script of the boot, which monitoring should not pay for each minute.
+  if (!node.isThorough)
+    return nobody(message, command, { is: 'disabled', summary: 'neither systemd nor muster would start the cluster' });
+
   const found = await findOtherStarters(node, { clock: node.ports.clock, signal: node.signal });
   const summary = 'a script or a timer may start the cluster without muster';
   const doubts = found.starters.map(describeStarter);

@@ -34,7 +34,6 @@ export async function findOtherStarters(node: NodeFacts, limits: Limits): Promis
 
 async function wasStartedByMuster(daemon: string, { files }: NodeFacts): Promise<boolean> {
   const bootId = (await files.read('/proc/sys/kernel/random/boot_id'))?.trim();
-  // Monitoring asks this each minute, so muster reads only the record of this boot.
   const ofThisBoot = { ...files, list: () => Promise.resolve([`${bootId ?? ''}.json`]) };
   const boots = await readBoots({ files: ofThisBoot, folder: '/var/lib/muster/boots', notice: () => undefined });
   return boots
