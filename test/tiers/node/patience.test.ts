@@ -17,6 +17,8 @@ async function repair(node: LabNode): Promise<void> {
 /** A later attempt of muster.service waits for the login. */
 async function untilItWaits(node: LabNode): Promise<void> {
   await poll(`muster.service waits on ${node.name}`, 40_000, async () => {
+    // A first attempt shows the same status, but ends in the next moment.
+    if ((await node.unit('muster.service')).restarts === 0) return false;
     const { stdout } = await node.muster(['status']);
     return /^in progress .*by systemd/.test(stdout) && stdout.includes('login.service exited');
   });
