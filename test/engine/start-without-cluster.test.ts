@@ -8,6 +8,7 @@ const shelf: VirtualUnit = { name: 'shelf.service', before: ['store.service'], s
 
 test.each<Partial<VirtualUnit>>([
   { wants: [pacemaker], requires: [shelf.name] },
+  { wants: [pacemaker, shelf.name] },
   { requires: [pacemaker, shelf.name], before: [pacemaker] },
 ])('a prerequisite with %j starts with its own dependency, and the cluster goes on waiting', async dependencies => {
   const node = await lateBy(20_000, { file, units: [shelf, { name: 'store.service', ...dependencies }] });

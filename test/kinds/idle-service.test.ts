@@ -42,6 +42,13 @@ describe('a service that runs on demand', () => {
     expect(requestsOf(node)).toEqual([]);
   });
 
+  test('is started although the CIB is damaged', async () => {
+    const node = await bootWith();
+    node.world.host.files.put(cibPath, { text: 'damaged' });
+    await node.run('up');
+    expect(node.startsOf(service)).toEqual([1000]);
+  });
+
   test('gets no request if it has a job', async () => {
     const node = await bootWith({ initially: 'starting' });
     expect((await node.run('up')).code).toBe(0);

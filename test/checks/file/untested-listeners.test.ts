@@ -39,6 +39,7 @@ async function remediesFor(addresses: readonly string[], store: Store = {}): Pro
       service: plainService({ type }),
       partOf: ['group.service'],
     },
+    'other.service': { activeState: 'active', subState: 'running' },
     'group.service': { activeState: 'active', subState: 'exited' },
   } as const;
   const node = { ...factsWith({ file, units, files: { 'muster.yaml': file } }), files };
@@ -51,6 +52,7 @@ test.each([
   [['10.0.0.1:80', '[::1]:7000', '127.0.0.1:7000'], '`{ tcp: "127.0.0.1:7000" }`'],
   [['*:41234', '10.0.0.1:7000'], '`{ tcp: "10.0.0.1:7000" }`'],
   [['*:41234', '/run/store.sock'], '`{ unix: /run/store.sock }`'],
+  [['*:9100', '*:7000'], '`{ tcp: "127.0.0.1:7000" }`'],
   [['*:41234'], 'the same at each start'],
 ])('a service that listens on %j gets %s', async (addresses, words) => {
   expect(await remediesFor(addresses)).toEqual([expect.stringContaining(words)]);
@@ -74,12 +76,16 @@ test.each<Store>([
   { entries: '[store, { command: [ask-store], after: [store] }]' },
   { entries: '[{ unit: store, state: inactive }]' },
   { type: 'notify' },
+  { entries: '[other]' },
   { type: 'notify', entries: '[group, store]' },
   { owners: '("store",pid=77,fd=3),("systemd",pid=1,fd=9)' },
 ])('there is no note for %j', async store => {
   expect(await remediesFor(['*:7000', '/run/store.sock'], store)).toEqual([]);
 });
 
-test('there is no note for a socket that muster cannot reach', async () => {
-  expect(await remediesFor(['/tmp/private.sock'])).toEqual([]);
-});
+test.each(['/tmp/private.sock', '0.0.0.0%eth1:7000'])(
+  'there is no note for %s, which muster cannot reach',
+  async address => {
+    expect(await remediesFor([address])).toEqual([]);
+  },
+);

@@ -30,6 +30,14 @@ test.each([
   `flock -n /run/x -c "${start}"`,
   `cat <<-'END'\n it's\n\tEND\n${start}`,
   `case "$1" in\n stop) exit ;;\n start|restart) ${start} ;; esac`,
+  'ALL+=(web); ALL+=(pacemaker); systemctl start "${ALL[@]}"',
+  `\\${start}`,
+  `for try in $UNSET ""; do ${start}; done`,
+  `python3 -c 'import os; os.system("${start}")'`,
+  `. /lib/lsb/init-functions; . /opt/missing; systemctl start missing; ${start}`,
+  `until nc -z db 5432; do sleep 1; done; ${start} # at last`,
+  `case $(hostname) in n1) ${start} ;; esac`,
+  `case $1 in sta*) ${start} ;; esac`,
 ])('finds the start in the last line of %j', async script => {
   expect(await placesOn(scriptUnit(script))).toEqual([`/opt/old:${script.split('\n').length}`]);
 });
@@ -49,6 +57,8 @@ test.each([
   'systemctl enable pacemaker; systemctl try-restart corosync; pcs cluster stop; crm resource start pacemaker',
   'for s in corosync; do systemctl status $s; done; for s in web; do systemctl start $s; done',
   `#!/usr/bin/perl\n${start}`,
+  `command -v ${start}`,
+  'UNIT=pacemaker; systemctl start "${UNIT/pacemaker/web}"',
 ])('finds none in %j', async script => {
   expect(await placesOn(scriptUnit(script))).toEqual([]);
 });
