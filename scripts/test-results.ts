@@ -1,13 +1,13 @@
 /** Keeps the result of each test file in the folder that scripts/test has for the code under test. */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 
 export interface FileResult {
   /** The path in the project. */
   readonly file: string;
-  /** The folder stands for all other code, so a change to one test file costs only its own result. */
+  /** The folder stands for all other code, so a change to a test costs only the results of the files that use it. */
   readonly digest: string;
   readonly passed: number;
   readonly skipped: number;
@@ -16,8 +16,23 @@ export interface FileResult {
   readonly earlierFailure?: string | undefined;
 }
 
+/** Covers the test file and the support files of the real nodes that it names, also through other support files. */
 export function digestOf(file: string): string {
-  return existsSync(file) ? createHash('sha256').update(readFileSync(file)).digest('hex') : '';
+  if (!existsSync(file)) return '';
+  const hash = createHash('sha256');
+  const paths = new Set([resolve(file)]);
+  for (const path of paths) {
+    const text = readFileSync(path, 'utf8');
+    hash.update(text);
+    for (const support of supportFilesIn(text, dirname(path))) paths.add(support);
+  }
+  return hash.digest('hex');
+}
+
+/** Any quoted path counts, because tests also copy scripts to a node without importing them. */
+function supportFilesIn(text: string, folder: string): string[] {
+  const paths = [...text.matchAll(/'([\w./-]+\.ts)'/g)].map(([, path = '']) => resolve(folder, path));
+  return paths.filter(path => path.includes('/test/tiers/') && existsSync(path));
 }
 
 /** Leaves out the results of files that have changed since. */
