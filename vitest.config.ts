@@ -6,7 +6,12 @@ import { isFull } from './test/harnesses/lab/debian-tree.ts';
 const patience = 300_000;
 
 /** Managers and nodes mostly wait, and those of one file see nothing of another's. In one group, so that none waits for the last file of another tier. */
-const besideEachOther = { maxWorkers: 3, sequence: { groupOrder: 1 }, testTimeout: patience, hookTimeout: patience };
+const besideEachOther = {
+  maxWorkers: isFull ? 4 : 3,
+  sequence: { groupOrder: 1 },
+  testTimeout: patience,
+  hookTimeout: patience,
+};
 
 /** lintian, the packers and pcs compute for long within a time limit, which they miss beside busy nodes. */
 const needTheMachine = ['test/tiers/full/packages.test.ts', 'test/tiers/full/same-conf.test.ts'];

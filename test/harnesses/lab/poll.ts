@@ -3,9 +3,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 /** No limit is shorter: it is for what hangs, and a busy machine may take minutes for what else is done in a second. */
 export const patience = 120_000;
 
+/** A look that starts a program takes the CPU from the nodes. The limit keeps a state of under a second visible. */
+function pauseAfter(lookMs: number): number {
+  return Math.max(lookMs, Math.min(4 * lookMs, 200));
+}
+
 /**
- * Looks every few milliseconds until `look` gives something other than undefined or false, and less often when a look takes its time: it costs what is
- * waited for as much. For what has no event.
+ * Looks every few milliseconds until `look` gives something other than undefined or false.
+ * Use it for what has no event.
  */
 export async function poll<Found>(
   what: string,
@@ -20,6 +25,6 @@ export async function poll<Found>(
     if (found !== undefined && found !== false) return found;
     const ended = performance.now();
     if (ended > deadline) throw new Error(`still not after ${Math.max(timeout, patience)} ms: ${what}`);
-    await sleep(Math.max(every, ended - began));
+    await sleep(Math.max(every, pauseAfter(ended - began)));
   }
 }

@@ -41,7 +41,7 @@ describe('a ring that is cut', () => {
   let node: LabNode;
 
   beforeAll(async () => {
-    lab = await Lab.create({ nodes: 2 });
+    lab = await Lab.create({ nodes: 2, daemons: 'dummy-pcsd' });
     node = lab.node('n1');
     await deploy(node, { config: 'version: 1\nstack: { settle: 1s }\n', atBoot: false });
     await Promise.all(lab.nodes.map(one => one.boot()));
@@ -89,7 +89,7 @@ describe('a peer that fences this node while it waits', () => {
     poll('it waits', 20_000, async () => (await node.journal('muster.service')).includes('go: not met'));
 
   beforeAll(async () => {
-    lab = await Lab.create({ nodes: 2 });
+    lab = await Lab.create({ nodes: 2, daemons: 'dummy-pcsd' });
     [node, peer] = [lab.node('n1'), lab.node('n2')];
     await deploy(node, { config: 'version: 1\nprerequisites: { go: { path: /var/go } }\n' });
     await installFenceAgent(peer);

@@ -6,6 +6,7 @@ import { suites, type Suite } from '../../harnesses/lab/debian-tree.ts';
 import { Lab, placeCib, type LabOptions } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
+import { inTurn } from '../../harnesses/lab/turns.ts';
 import { conf } from '../lab/support/breaks.ts';
 import {
   awaitObstacles,
@@ -60,7 +61,7 @@ async function startPcsd(lab: Lab, ...names: readonly string[]): Promise<void> {
   await sh(lab.node('n1'), `pcs host auth ${names.join(' ')} -u hacluster -p lab`);
 }
 
-describe.each(suites)('a node of %s', suite => {
+describe.each(inTurn(suites))('a node of %s', suite => {
   it('with the sample file of the package', async () => {
     await using lab = await site(suite, 2);
     const [n1, n2] = [lab.node('n1'), lab.node('n2')];

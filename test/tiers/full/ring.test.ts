@@ -4,6 +4,7 @@ import { suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
+import { inTurn } from '../../harnesses/lab/turns.ts';
 import { awaitBootRun, deploy, readReport, serviceOf } from '../lab/support/site.ts';
 import { monotonic, startsOf, story } from '../lab/support/story.ts';
 
@@ -34,12 +35,12 @@ const cases = [
   },
 ] as const;
 
-describe.each(suites)('two nodes of %s whose ring addresses come 6 s late', suite => {
+describe.each(inTurn(suites))('two nodes of %s whose ring addresses come 6 s late', suite => {
   let lab: Lab;
   let addedAt: number;
 
   beforeAll(async () => {
-    lab = await Lab.create({ suite, nodes: 2, ring: 'late' });
+    lab = await Lab.create({ suite, nodes: 2, ring: 'late', daemons: 'dummy-pcsd' });
     const [n1] = lab.nodes;
     for (const { name, config } of cases) await deploy(lab.node(name), { config });
     const path = '/etc/corosync/corosync.conf';

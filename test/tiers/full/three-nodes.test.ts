@@ -4,6 +4,7 @@ import { suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab, placeCib } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
+import { inTurn } from '../../harnesses/lab/turns.ts';
 import { deploy, serviceOf, upByHand } from '../lab/support/site.ts';
 import { startsOf, story } from '../lab/support/story.ts';
 
@@ -14,14 +15,14 @@ services: [{ unit: corosync, readyTimeout: 3s }, pacemaker, pcsd]
 `;
 
 /** One after the other, on the same three nodes: each is what the one before left. Nothing waits for all here. */
-describe.each(suites)('three nodes of %s', suite => {
+describe.each(inTurn(suites))('three nodes of %s', suite => {
   let lab: Lab;
   let n1: LabNode;
   let n2: LabNode;
   let n3: LabNode;
 
   beforeAll(async () => {
-    lab = await Lab.create({ suite, nodes: 3 });
+    lab = await Lab.create({ suite, nodes: 3, daemons: 'dummy-pcsd' });
     [n1, n2, n3] = [lab.node('n1'), lab.node('n2'), lab.node('n3')];
     for (const node of lab.nodes) await deploy(node, { config, atBoot: false });
     // On a busy machine, a node may need more than a second to meet its peers, and would elect itself meanwhile.

@@ -45,7 +45,7 @@ describe('three nodes on two rings', () => {
   let n3: LabNode;
 
   beforeAll(async () => {
-    lab = await Lab.create({ nodes: 3, suite: 'trixie' });
+    lab = await Lab.create({ nodes: 3, suite: 'trixie', daemons: 'dummy-pcsd' });
     [n1, n2, n3] = [lab.node('n1'), lab.node('n2'), lab.node('n3')];
     await addSecondRing(lab);
     let conf = await n1.read('/etc/corosync/corosync.conf');

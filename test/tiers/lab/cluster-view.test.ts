@@ -3,6 +3,7 @@ import { isFull, suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
+import { inTurn } from '../../harnesses/lab/turns.ts';
 import { deploy, serviceOf, upByHand } from './support/site.ts';
 import { story } from './support/story.ts';
 
@@ -38,7 +39,7 @@ const rule = `<rsc_location id="app-not-degraded" rsc="app"><rule id="app-rule" 
 const preferred = '<rsc_location id="app-rather-n1" rsc="app" node="n1" score="100"/>';
 
 /** One after the other, on the same two nodes: each is what the one before left. */
-describe.each(suites)('two nodes of %s that publish', suite => {
+describe.each(inTurn(suites))('two nodes of %s that publish', suite => {
   let lab: Lab;
   let n1: LabNode;
   let n2: LabNode;

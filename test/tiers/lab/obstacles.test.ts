@@ -6,6 +6,7 @@ import { contractSuites, isFull } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
+import { inTurn } from '../../harnesses/lab/turns.ts';
 import { enableFencing, endFencing, installFenceAgent } from './support/fence-agent.ts';
 import { awaitBootRun, deploy, findingsOf, readReport } from './support/site.ts';
 
@@ -45,13 +46,13 @@ async function works(node: LabNode, warning = ''): Promise<void> {
   expect((await has(node, warning)) === '').toBe(warning === '');
 }
 
-describe.each(contractSuites)('two nodes of %s that are READY', suite => {
+describe.each(inTurn(contractSuites))('two nodes of %s that are READY', suite => {
   let lab: Lab;
   let n1: LabNode;
   let n2: LabNode;
 
   beforeAll(async () => {
-    lab = await Lab.create({ nodes: 2, suite });
+    lab = await Lab.create({ nodes: 2, suite, daemons: 'dummy-pcsd' });
     [n1, n2] = [lab.node('n1'), lab.node('n2')];
     for (const node of lab.nodes) {
       await deploy(node, { config: 'version: 1\nservices: [corosync, pacemaker]\n' });
@@ -136,18 +137,21 @@ describe.each(contractSuites)('two nodes of %s that are READY', suite => {
   });
 });
 
-it.runIf(isFull).each(contractSuites)('both nodes of %s name the fencing of one that is online', async suite => {
-  await using lab = await Lab.create({ nodes: 2, suite });
-  const n1 = lab.node('n1');
-  for (const node of lab.nodes) {
-    await deploy(node, { config: 'version: 1\nservices: [corosync, pacemaker]\n' });
-    await installFenceAgent(node);
-    await node.boot();
-  }
-  for (const node of lab.nodes) await awaitBootRun(node);
-  await sh(n1, 'until crm_mon -1 | grep -q "Online: . n1 n2"; do sleep 0.3; done');
-  await enableFencing(n1, 'n2');
-  await sh(n1, 'until stonith_admin --list n2 | grep -q fencing; do sleep 0.3; done');
-  await sh(n1, 'systemd-run stonith_admin --reboot n2');
-  for (const node of lab.nodes) expect(await has(node, 'fencing-pending')).toContain('stonith_admin --history');
-});
+it.runIf(isFull).each(inTurn(contractSuites))(
+  'both nodes of %s name the fencing of one that is online',
+  async suite => {
+    await using lab = await Lab.create({ nodes: 2, suite, daemons: 'dummy-pcsd' });
+    const n1 = lab.node('n1');
+    for (const node of lab.nodes) {
+      await deploy(node, { config: 'version: 1\nservices: [corosync, pacemaker]\n' });
+      await installFenceAgent(node);
+      await node.boot();
+    }
+    for (const node of lab.nodes) await awaitBootRun(node);
+    await sh(n1, 'until crm_mon -1 | grep -q "Online: . n1 n2"; do sleep 0.3; done');
+    await enableFencing(n1, 'n2');
+    await sh(n1, 'until stonith_admin --list n2 | grep -q fencing; do sleep 0.3; done');
+    await sh(n1, 'systemd-run stonith_admin --reboot n2');
+    for (const node of lab.nodes) expect(await has(node, 'fencing-pending')).toContain('stonith_admin --history');
+  },
+);

@@ -4,6 +4,7 @@ import { isFull, suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
+import { inTurn } from '../../harnesses/lab/turns.ts';
 import { deploy } from './support/site.ts';
 import { story } from './support/story.ts';
 
@@ -20,7 +21,7 @@ interface ServiceReport {
   readonly requestedMs: number;
 }
 
-describe.each(suites)('two nodes with a quorum device on a third, %s', suite => {
+describe.each(inTurn(suites))('two nodes with a quorum device on a third, %s', suite => {
   let lab: Lab;
   let node: LabNode;
   const up = async () => {
@@ -40,7 +41,7 @@ describe.each(suites)('two nodes with a quorum device on a third, %s', suite => 
   const states = async () => (await node.units(...stack)).map(({ activeState }) => activeState);
 
   beforeAll(async () => {
-    lab = await Lab.create({ nodes: 3, suite });
+    lab = await Lab.create({ nodes: 3, suite, daemons: 'dummy-pcsd' });
     node = lab.node('n1');
     await deploy(node, { config: 'version: 1\nimplicit: false\n', atBoot: false });
     await node.write('/etc/corosync/corosync.conf', conf);

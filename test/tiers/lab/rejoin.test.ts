@@ -4,6 +4,7 @@ import { isFull, suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
+import { inTurn } from '../../harnesses/lab/turns.ts';
 import { awaitBootRun, killPcsdSoon, readReport } from './support/site.ts';
 import { startsOf, story } from './support/story.ts';
 
@@ -45,7 +46,7 @@ async function waitForOutcome(node: LabNode, outcome: string): Promise<void> {
   );
 }
 
-describe.each(suites)('a node with afterUncleanShutdown: hold on %s', suite => {
+describe.each(inTurn(suites))('a node with afterUncleanShutdown: hold on %s', suite => {
   let lab: Lab;
   let node: LabNode;
 
@@ -244,7 +245,7 @@ describe.runIf(isFull)('a soft-reboot', () => {
   });
 });
 
-describe.runIf(isFull).each(suites)('a node that starts by itself on %s', suite => {
+describe.runIf(isFull).each(inTurn(suites))('a node that starts by itself on %s', suite => {
   let lab: Lab;
   let node: LabNode;
 

@@ -5,6 +5,7 @@ import { isFull, suites } from '../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { poll } from '../../harnesses/lab/poll.ts';
+import { inTurn } from '../../harnesses/lab/turns.ts';
 import { breaks } from './support/breaks.ts';
 import { HandRun } from './support/hand-run.ts';
 import { awaitBootRun, deploy, readReport } from './support/site.ts';
@@ -20,7 +21,7 @@ const remote = `<primitive id="n2" class="ocf" provider="pacemaker" type="remote
 const dummy = `<primitive id="web" class="ocf" provider="pacemaker" type="Dummy"/>`;
 const location = `<rsc_location id="web-on-n2" rsc="web" node="n2" score="100"/>`;
 
-describe.each(suites)('a remote node of a one-node cluster, %s', suite => {
+describe.each(inTurn(suites))('a remote node of a one-node cluster, %s', suite => {
   let lab: Lab;
   let member: LabNode;
   let node: LabNode;

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { contractSuites, isFull } from '../../harnesses/lab/debian-tree.ts';
 import type { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
+import { inTurn } from '../../harnesses/lab/turns.ts';
 import { avoids, clone, service, type Configuration } from '../../support/cib-configuration.ts';
 import { awaitFencing, enableFencing, endFencing } from './support/fence-agent.ts';
 import {
@@ -20,7 +21,7 @@ import { awaitBootRun } from './support/site.ts';
 const app = { resources: service('app'), constraints: '<rsc_location id="l" rsc="app" node="n1" score="9"/>' };
 const full = it.runIf(isFull);
 
-describe.each(contractSuites.filter(suite => suite !== 'bookworm-backports'))('two nodes of %s', suite => {
+describe.each(inTurn(contractSuites.filter(suite => suite !== 'bookworm-backports')))('two nodes of %s', suite => {
   let lab: Lab;
   let n1: LabNode;
   let n2: LabNode;

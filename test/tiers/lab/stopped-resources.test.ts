@@ -3,6 +3,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { contractSuites, isFull } from '../../harnesses/lab/debian-tree.ts';
 import type { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
+import { inTurn } from '../../harnesses/lab/turns.ts';
 import { quiet, stops, type Quiet } from './support/resource-cases.ts';
 import {
   awaitIdle,
@@ -19,7 +20,7 @@ import {
 const played = <Case extends Quiet>(cases: readonly Case[]) => cases.filter(({ isMain }) => isFull || isMain);
 
 // One release for each of Pacemaker 2.0, 2.1 and 3.
-describe.each(contractSuites.filter(suite => suite !== 'bookworm-backports'))('two nodes of %s', suite => {
+describe.each(inTurn(contractSuites.filter(suite => suite !== 'bookworm-backports')))('two nodes of %s', suite => {
   let lab: Lab;
   let n1: LabNode;
 

@@ -1,10 +1,11 @@
 /** Lets the same events happen to two nodes, one set up with `systemctl enable` and one with `muster install`: muster's may not end worse. */
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, it } from 'vitest';
-import { contractSuites, defaultSuite, isFull } from '../../../../harnesses/lab/debian-tree.ts';
+import { contractSuites, defaultSuite, isFull, type Suite } from '../../../../harnesses/lab/debian-tree.ts';
 import { Lab } from '../../../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../../../harnesses/lab/lab-node.ts';
 import { poll } from '../../../../harnesses/lab/poll.ts';
+import { inTurn } from '../../../../harnesses/lab/turns.ts';
 import { cluster, killPcsdSoon } from '../site.ts';
 import { story } from '../story.ts';
 import { defaultConfig, sanReturns, take, type Event, type Life, type Way } from './life.ts';
@@ -14,15 +15,15 @@ import { clusterOf, faultsOf, stateOf, type NodeState } from './node-state.ts';
 /** For what hangs. A node that has come to rest is judged at once. */
 const patience = 120_000;
 
+function suitesFor({ suites = [defaultSuite] }: Life): readonly Suite[] {
+  return inTurn(suites.filter(suite => contractSuites.includes(suite)));
+}
+
 export function compareBesideEnable(lives: readonly Life[]): void {
   const rows = lives
     .map(life => ({ ...life, events: life.events.filter(({ quick }) => isFull || quick) }))
     .filter(({ events }) => events.length > 0)
-    .flatMap(life =>
-      (life.suites ?? [defaultSuite])
-        .filter(suite => contractSuites.includes(suite))
-        .map(suite => ({ ...life, suite: life.family?.lab.suite ?? suite })),
-    );
+    .flatMap(life => suitesFor(life).map(suite => ({ ...life, suite: life.family?.lab.suite ?? suite })));
   describe.each(rows)('muster beside systemctl enable, $title, $suite', life => {
     const labs: Lab[] = [];
     let plain: LabNode;

@@ -31,6 +31,7 @@ const nameServers: Step = async node => {
 export const faultLives: readonly Life[] = [
   {
     title: 'a run that is killed',
+    lab: { daemons: 'dummy-pcsd' },
     files: {
       '/usr/local/bin/kill-muster': killer,
       ...killedAt('corosync', 'Pre', 'Post'),
@@ -58,6 +59,7 @@ export const faultLives: readonly Life[] = [
   },
   {
     title: 'a login that fails',
+    lab: { daemons: 'dummy-pcsd' },
     files: {
       '/etc/systemd/system/san-login.service': `${oneshot}ExecStart=/usr/bin/test -e /srv/portal\n[Install]\nWantedBy=multi-user.target\n`,
     },
@@ -73,6 +75,7 @@ export const faultLives: readonly Life[] = [
   },
   {
     title: 'an sbd that delays the start for longer than the deadline',
+    lab: { daemons: 'dummy-pcsd' },
     files: {
       '/etc/systemd/system/sbd.service': `[Unit]\nBefore=pacemaker.service\n${oneshot}ExecStart=/bin/sleep 12\n[Install]\nRequiredBy=corosync.service pacemaker.service\n`,
     },
@@ -94,6 +97,7 @@ export const faultLives: readonly Life[] = [
   },
   {
     title: 'a mistake in muster.yaml',
+    lab: { daemons: 'dummy-pcsd' },
     events: [{ title: 'a boot', steps: ['echo "prerequisite: {" >>/etc/muster/muster.yaml', boot], wanted: 'up' }],
   },
   {
