@@ -4,6 +4,7 @@ import { quotedInCommands } from './scripts/quoted-in-commands.mjs';
 
 const portsOnly =
   'Only host/, systemd/, run-process.ts and rehearsal/virtual/ touch the real world: take it from the ports.';
+const discardsErrors = 'This would hide a bug. Rethrow what you do not expect, or pass it to logError.';
 
 export default tseslint.config(
   { ignores: ['dist', 'coverage', 'node_modules'] },
@@ -68,6 +69,20 @@ export default tseslint.config(
     files: ['src/**/*.ts'],
     plugins: { muster: { rules: { 'quoted-in-commands': quotedInCommands } } },
     rules: { 'muster/quoted-in-commands': 'error' },
+  },
+  {
+    files: ['src/**/*.ts'],
+    rules: {
+      'no-restricted-syntax': [
+        'error',
+        ...[
+          'CatchClause[param=null]',
+          'CallExpression[callee.property.name="catch"] > :function[params.length=0]',
+          'CallExpression[callee.property.name="then"] > :function[params.length=0]:nth-child(2)',
+          'MemberExpression[property.name="allSettled"]',
+        ].map(selector => ({ selector, message: discardsErrors })),
+      ],
+    },
   },
   // What needs types costs half a minute for src alone: the tests are left to the compiler there.
   { files: ['test/**', '**/*.mjs'], ...tseslint.configs.disableTypeChecked },

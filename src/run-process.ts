@@ -7,6 +7,7 @@ import type { CliContext, Console } from './cli/context.ts';
 import { restartStatus } from './engine/ending.ts';
 import { createSystem } from './host/system.ts';
 import { unblockedOutput, type Output } from './host/unblocked-output.ts';
+import { setDebugOutput } from './lib/debug-log.ts';
 import { labelled } from './messages/catalogue.ts';
 
 /**
@@ -28,9 +29,6 @@ export async function runProcess(): Promise<void> {
   // Remove Node's limit on listeners, because hundreds of prerequisite checks may listen to one abort signal. Node
   // before version 24 would print a leak warning for that.
   setMaxListeners(0);
-  // Preset the exit status to 1. Otherwise Node would report success if its event loop ran empty before muster had
-  // finished.
-  process.exitCode = 1;
 
   // Catch write errors on stdout and stderr. A closed pipe (`muster up | head`) or a full disk must not abort a cluster
   // start half-way.
@@ -44,7 +42,9 @@ export async function runProcess(): Promise<void> {
 
   const progress = unblockedOutput(2);
   const context: CliContext = { console: createConsole(progress), system: createSystem(version) };
-  const exitCode = await runCli(process.argv.slice(2), context, version).catch((error: unknown) => {
+  startDebugLog(context.console);
+  const ends = [rejectOnCrash(), runCli(process.argv.slice(2), context, version)];
+  const exitCode = await Promise.race(ends).catch((error: unknown) => {
     const trace = error instanceof Error ? error.stack : String(error);
     process.stderr.write(`muster: ${labelled('bug', { trace: trace ?? '' })}\n`);
     // After an unexpected exception at boot, exit with `restartStatus`, which makes systemd restart muster. The next
@@ -58,6 +58,28 @@ export async function runProcess(): Promise<void> {
   // Node calls the write callback before it emits stdout's `error` event. `setImmediate` waits for that event, so that
   // a failed write changes the exit status.
   process.stdout.write('', () => setImmediate(end));
+}
+
+/**
+ * Rejects at a bug that nothing awaits. Node itself would exit with 1 or 0 then. systemd restarts muster after neither, so
+ * the fallback would start the cluster without its prerequisites.
+ */
+function rejectOnCrash(): Promise<never> {
+  return new Promise((_resolve, reject) => {
+    process.on('uncaughtException', reject);
+    process.on('unhandledRejection', reject);
+    process.once('beforeExit', () => reject(new Error('muster waits for something that can never happen')));
+  });
+}
+
+function startDebugLog({ environment, err, errIsJournal }: Console): void {
+  if (!/^(1|true|yes|on)$/i.test(environment['MUSTER_DEBUG'] ?? '')) return;
+  // <7> is the journal's priority `debug`.
+  const priority = errIsJournal ? '<7>' : '';
+  setDebugOutput({
+    write: line => err(`${priority}debug ${process.uptime().toFixed(3)}s: ${line}\n`),
+    now: () => performance.now(),
+  });
 }
 
 /**

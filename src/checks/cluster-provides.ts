@@ -1,5 +1,6 @@
 /** Lists the paths, addresses, links and units that resources provide. A prerequisite must not wait for them. */
 import { unitsOfResource, type Cib, type Resource } from '../cluster/cib.ts';
+import { logErrorAndUse } from '../lib/debug-log.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import type { Ports } from '../ports.ts';
 import { simplifyPath } from '../systemd/unit-name.ts';
@@ -140,8 +141,8 @@ export async function drbdFiles(files: Pick<Ports['files'], 'list'>): Promise<st
 
 /** Returns the texts of DRBD's resource files, or an empty list if they cannot be read. */
 export async function readDrbd(files: Ports['files']): Promise<readonly string[]> {
-  const paths = await drbdFiles(files).catch(() => []);
-  return Promise.all(paths.map(async path => (await files.read(path)) ?? '')).catch(() => []);
+  const paths = await drbdFiles(files).catch(logErrorAndUse([]));
+  return Promise.all(paths.map(async path => (await files.read(path)) ?? '')).catch(logErrorAndUse([]));
 }
 
 /** Returns the DRBD settings of a resource or of one host, or an empty string if there are none. */

@@ -4,6 +4,7 @@
  */
 import { hash } from 'node:crypto';
 import { linksNow } from '../kinds/ip.ts';
+import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Files } from '../ports.ts';
 import { bootNodeOf, type BootNode } from './boot/boot-node.ts';
@@ -34,7 +35,7 @@ export async function remembered(
   run: (rows: readonly Row[], node: BootNode) => Promise<Checked[]>,
 ): Promise<readonly Checked[]> {
   const { files, clock } = node.ports;
-  const asking = node.isThorough ? undefined : recall(node).catch(() => undefined);
+  const asking = node.isThorough ? undefined : recall(node).catch(logError);
   const [situation, earlier] = await Promise.all([situationOf(node), asking]);
   if (earlier?.situation === situation) {
     // A check that has raised an alarm runs each time, so that any repair ends the alarm.
@@ -55,7 +56,7 @@ export async function remembered(
     await bootNodeOf({ ...node, ports: { ...node.ports, files: watched(files, touched) } }),
   );
   node.signal.throwIfAborted();
-  if (node.isClusterUp) await keep({ situation, checked, paths: [...touched] }, began, node).catch(() => undefined);
+  if (node.isClusterUp) await keep({ situation, checked, paths: [...touched] }, began, node).catch(logError);
   return checked;
 }
 
@@ -81,8 +82,8 @@ async function recall({ ports: { files, clock } }: BootNode): Promise<Memo | und
 async function situationOf(node: BootNode): Promise<string> {
   const [daemon, links, settings] = await Promise.all([
     node.unit(node.lastDaemon),
-    linksNow(node).catch(() => []),
-    runningSettings(node).catch(() => undefined),
+    linksNow(node).catch(logErrorAndUse([])),
+    runningSettings(node).catch(logError),
   ]);
   const addresses = links.map(link => link.addresses.map(({ local }) => local));
   return hash(

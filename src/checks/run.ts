@@ -1,6 +1,7 @@
 /** Selects the checks that a verb can afford, and runs them. */
 import type { Running } from '../cluster/evidence.ts';
 import { forThisNode } from '../cluster/remedies.ts';
+import { logErrorAndUse } from '../lib/debug-log.ts';
 import { messageOf } from '../lib/text.ts';
 import type { Finding, Obstacle } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
@@ -101,7 +102,9 @@ export async function findObstacles(running: Running, ports: Ports, signal: Abor
 /** Runs the checks of a node whose daemons run. They have time limits. It never rejects, and omits what it cannot check. */
 export async function examineRunningNode(running: Running, ports: Ports, signal: AbortSignal): Promise<Examined> {
   const rows = checks.filter(row => 'examines' in row);
-  const all = await Promise.all(rows.map(({ examines }) => examines(running, ports, signal).catch(() => nothing)));
+  const all = await Promise.all(
+    rows.map(({ examines }) => examines(running, ports, signal).catch(logErrorAndUse(nothing))),
+  );
   return {
     obstacles: await Promise.all(all.flatMap(({ obstacles }) => obstacles.map(one => withOwnTool(one, ports)))),
     choices: all.flatMap(({ choices }) => choices),

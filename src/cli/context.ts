@@ -5,6 +5,7 @@ import { exitCodeOf } from '../engine/ending.ts';
 import type { Identity } from '../engine/event.ts';
 import { withSteps } from '../lib/advice.ts';
 import { untilAborted, within, type timedOut } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { printableLines } from '../lib/terminal-text.ts';
 import { labelled, UserError, type Message } from '../messages/catalogue.ts';
@@ -237,7 +238,7 @@ export class Call<Options = object> implements CliContext, Operator {
     const connecting = this.system.connect(this.bus, patience);
     // This promise serves only to close the connection to systemd, so it ignores a failure to connect. `await
     // connecting` throws that error later, but only if muster.yaml is valid.
-    const toClose = connecting.catch(() => undefined);
+    const toClose = connecting.catch(logError);
 
     try {
       await read;

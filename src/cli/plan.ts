@@ -2,6 +2,7 @@ import { planRun } from '../config/plan.ts';
 import { loadOrExplain } from '../control/load.ts';
 import { unitTimeouts } from '../checks/file/delays.ts';
 import { look } from '../checks/node-facts.ts';
+import { logError } from '../lib/debug-log.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import { planDot } from '../report/plan-dot.ts';
 import { planDocument, renderPlan } from '../report/plan.ts';
@@ -26,7 +27,7 @@ export async function plan(call: Call<{ fix?: boolean; strict?: boolean }>): Pro
     return call.interruptible(async signal => {
       const [{ findings: all, nextBoot }, timeouts] = await Promise.all([
         checkEverything(call, config, { ports, signal }),
-        unitTimeouts(look(config, ports, { signal })).catch(() => undefined),
+        unitTimeouts(look(config, ports, { signal })).catch(logError),
       ]);
       signal.throwIfAborted();
 

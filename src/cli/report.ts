@@ -1,4 +1,5 @@
 /** `muster report`: shows the report of a boot or of one run, lists all saved runs, or compares runs. */
+import { logError } from '../lib/debug-log.ts';
 import { formatMoment } from '../lib/iso-time.ts';
 import { messageOf } from '../lib/text.ts';
 import { UserError, wordsOf, type Message } from '../messages/catalogue.ts';
@@ -131,7 +132,7 @@ function showReport(call: ReportCall, report: Report, isOfThisBoot = true): void
  */
 async function readKept(call: Call, live: LiveRun | undefined): Promise<Boots> {
   const { history, system } = call;
-  const isFile = (await call.host.files.type(history.folder).catch(() => undefined)) === 'file';
+  const isFile = (await call.host.files.type(history.folder).catch(logError)) === 'file';
   const unreadable = isFile
     ? 'it is not a folder'
     : await call.host.files.list(history.folder).then(() => undefined, messageOf);

@@ -8,6 +8,7 @@ import { diskLimit, loadOrExplain } from '../control/load.ts';
 import { tryLock } from '../control/take-lock.ts';
 import { isClusterDisabled } from '../gate/enabled.ts';
 import { timedOut } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { messageOf } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
@@ -197,7 +198,7 @@ async function configToInstall(call: Call): Promise<Config> {
 /** Saves a copy of a valid muster.yaml. A later boot uses the copy if an edit has made muster.yaml invalid. */
 async function keepFile(call: Call): Promise<void> {
   const { config, sources } = await load(call);
-  if (config) await keepValid(sources, call.host.files).catch(() => undefined);
+  if (config) await keepValid(sources, call.host.files).catch(logError);
 }
 
 interface Changed {

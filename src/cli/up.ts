@@ -20,6 +20,7 @@ import { findEvidence } from '../checks/cluster/node-evidence.ts';
 import { noteGoodStart } from '../checks/boot/good-start.ts';
 import type { Orders } from '../engine/context.ts';
 import { endsWell, exitCodeOf } from '../engine/ending.ts';
+import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import type { Finding } from '../messages/findings.ts';
 import { run, type RunResult } from '../engine/run.ts';
 import { unitTimeouts } from '../checks/file/delays.ts';
@@ -74,7 +75,7 @@ function lockAndRun(call: UpCall): Promise<number> {
     try {
       // Remove the `muster skip` requests left from earlier runs. A failure does no harm, because a run ignores
       // requests for another run.
-      if (lock) await ports.files.remove(skipPath(call)).catch(() => undefined);
+      if (lock) await ports.files.remove(skipPath(call)).catch(logError);
       await call.expectSystemd(ports);
 
       // Read muster.yaml again if another run held the lock first, because somebody may have corrected the file
@@ -138,7 +139,7 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
       // The run calls this function to look for problems in the node's setup. It chooses a moment at which the search
       // does not delay the cluster's start.
       const node = look(config, ports, { known });
-      if (outputs.hasStatusLine) outputs.limits = await unitTimeouts(node).catch(() => noneKnown);
+      if (outputs.hasStatusLine) outputs.limits = await unitTimeouts(node).catch(logErrorAndUse(noneKnown));
       return [file.finding, recovered, ...(await findings(node))].filter(finding => finding !== undefined);
     },
   }).finally(() => over.abort(new Error('the run is over')));

@@ -1,5 +1,6 @@
 /** `muster status --watch`. */
 import { withSteps } from '../lib/advice.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import type { NextBoot } from '../outlook/next-boot.ts';
@@ -51,9 +52,7 @@ export async function watchStatus(call: Call, signal: AbortSignal): Promise<numb
 
     await clock.sleep(shortestInterval, signal);
     if (changed.signal.aborted) continue;
-    await clock
-      .sleep(usualInterval - shortestInterval, AbortSignal.any([signal, changed.signal]))
-      .catch(() => undefined);
+    await clock.sleep(usualInterval - shortestInterval, AbortSignal.any([signal, changed.signal])).catch(logError);
     signal.throwIfAborted();
   }
   return exitStatus.success;

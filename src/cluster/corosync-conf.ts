@@ -1,4 +1,5 @@
 /** Finds corosync.conf, and reads its sections, its nodes and its quorum options. */
+import { logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import type { Files } from '../ports.ts';
@@ -11,7 +12,7 @@ export const usualConf = '/etc/corosync/corosync.conf';
  * /etc/corosync/corosync.conf.
  */
 export async function corosyncConfPath(files: Pick<Files, 'read'>): Promise<string> {
-  const { values } = await daemonSettings('corosync', files).catch(() => noSettings);
+  const { values } = await daemonSettings('corosync', files).catch(logErrorAndUse(noSettings));
   return /(?:^|\s)-c\s*(\/\S+)/.exec(values.get('COROSYNC_OPTIONS') ?? '')?.[1] ?? usualConf;
 }
 

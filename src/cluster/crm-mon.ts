@@ -1,6 +1,7 @@
 /** Runs crm_mon, and reads the state of the whole cluster from its XML. */
 import { XMLParser } from 'fast-xml-parser';
 import * as z from 'zod/mini';
+import { logError } from '../lib/debug-log.ts';
 import { millisecondsOf } from '../lib/iso-time.ts';
 import type { CommandResult, Ports } from '../ports.ts';
 import { infinity, scoreOf } from './cib-elements.ts';
@@ -406,7 +407,8 @@ function parseXml(xml: string): unknown {
   try {
     const roots = parser.parse(xml) as Record<string, unknown>;
     return roots['pacemaker-result'] ?? roots['crm_mon'];
-  } catch {
+  } catch (error) {
+    logError(error);
     return undefined;
   }
 }

@@ -2,6 +2,7 @@
  * Finds the lockspaces of dlm, the kernel's distributed lock manager, and the mounts and volumes that use them on this
  * node.
  */
+import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import { shortList } from '../lib/text.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import type { Files } from '../ports.ts';
@@ -28,13 +29,14 @@ export async function abandonedLockspace(files: Files): Promise<Obstacle | undef
       remedy:
         'reboot this node without a shutdown, which would hang at its cluster file systems: systemctl reboot --force --force',
     };
-  } catch {
+  } catch (error) {
+    logError(error);
     return undefined;
   }
 }
 
 async function mayControldRun(files: Files): Promise<boolean> {
-  const noted = await files.read('/run/dlm_controld/dlm_controld.pid').catch(() => undefined);
+  const noted = await files.read('/run/dlm_controld/dlm_controld.pid').catch(logError);
   if (noted !== undefined && (await mayBeControld(noted.trim(), files))) return true;
 
   const pids = ((await files.list('/proc')) ?? []).filter(name => /^\d+$/.test(name));
@@ -50,7 +52,7 @@ async function mayControldRun(files: Files): Promise<boolean> {
  */
 async function mayBeControld(pid: string, files: Files): Promise<boolean> {
   const read = async (name: string): Promise<string> =>
-    (await files.read(`/proc/${pid}/${name}`).catch(() => '')) ?? '';
+    (await files.read(`/proc/${pid}/${name}`).catch(logErrorAndUse(''))) ?? '';
   if ((await read('comm')).trim() !== 'dlm_controld') return false;
   return !/^Uid:\s+[1-9]/m.test(await read('status'));
 }

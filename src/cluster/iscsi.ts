@@ -1,4 +1,5 @@
 /** Reads the iSCSI sessions of this node from the kernel, and its targets from the records of open-iscsi. */
+import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import type { Files } from '../ports.ts';
 
 /** The units that log in to iSCSI targets: open-iscsi.service on Debian and Ubuntu, and iscsi.service elsewhere. */
@@ -25,7 +26,8 @@ export async function iscsiSessions(files: Pick<Files, 'list' | 'read'>): Promis
   const sessionOf = async (name: string): Promise<IscsiSession> => {
     // A sysfs file of a session that cannot be read counts as empty. The session may not have logged in yet, or may
     // just have ended.
-    const read = async (file: string) => (await files.read(`${sessionFolder}/${name}/${file}`).catch(() => '')) ?? '';
+    const read = async (file: string) =>
+      (await files.read(`${sessionFolder}/${name}/${file}`).catch(logErrorAndUse(''))) ?? '';
     const [target, state, hasDisk] = await Promise.all([read('targetname'), read('state'), showsDisk(name, files)]);
     return {
       id: name.replace('session', ''),
@@ -44,7 +46,7 @@ export async function iscsiSessions(files: Pick<Files, 'list' | 'read'>): Promis
  */
 async function showsDisk(session: string, files: Pick<Files, 'list'>): Promise<boolean> {
   const below = async (folder: string, form: RegExp): Promise<string[]> => {
-    const names = (await files.list(folder).catch(() => undefined)) ?? [];
+    const names = (await files.list(folder).catch(logError)) ?? [];
     return names.filter(name => form.test(name)).map(name => `${folder}/${name}`);
   };
   for (const target of await below(`${sessionFolder}/${session}/device`, /^target/))

@@ -1,5 +1,6 @@
 /** Reads what the daemons have logged, in the journal and in their own files. */
 import { scope, timedOut, within } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import { redactFileText } from '../lib/redact.ts';
 import type { CommandOptions, Files, Ports } from '../ports.ts';
 import type { UnitDetails } from '../systemd/systemd.ts';
@@ -29,7 +30,7 @@ export interface LogPorts extends Pick<Ports, 'commands'> {
  * reason for an exit.
  */
 async function corosyncLogFile(files: Pick<Files, 'read'>): Promise<string | undefined> {
-  const text = await readCorosyncConf(files).catch(() => undefined);
+  const text = await readCorosyncConf(files).catch(logError);
   const logging = confSections(text ?? '').findLast(({ path }) => path === 'logging')?.values;
   const path = logging?.get('logfile');
   return logging?.get('to_syslog') === 'no' && path?.startsWith('/') ? path : undefined;
@@ -297,7 +298,7 @@ export async function askLastWords(
     return ownWords(unit.id, log) ?? lastOwnLine(log);
   };
 
-  const words = await within(read(), 1000, ports.clock, signal).catch(() => undefined);
+  const words = await within(read(), 1000, ports.clock, signal).catch(logError);
   return words === timedOut || words === undefined ? undefined : redactFileText(words);
 }
 

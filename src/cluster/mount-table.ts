@@ -1,4 +1,5 @@
 /** Reads the kernel's table of current mounts, which proc_pid_mountinfo(5) describes. */
+import { logError } from '../lib/debug-log.ts';
 import type { Files } from '../ports.ts';
 import { unescapeOctal } from './fstab.ts';
 
@@ -20,7 +21,7 @@ const mostRead = 16 * 1024 * 1024;
 export async function readMountTable(files: Pick<Files, 'read'>): Promise<Mounted[]> {
   // Prefer /proc/1/mountinfo, because systemd's mounts are what counts and muster may be in another mount namespace.
   // Only root can read it, so other users get /proc/self/mountinfo.
-  const ofSystemd = await files.read('/proc/1/mountinfo', mostRead).catch(() => undefined);
+  const ofSystemd = await files.read('/proc/1/mountinfo', mostRead).catch(logError);
   const table = ofSystemd ?? (await files.read('/proc/self/mountinfo', mostRead)) ?? '';
 
   return table.split('\n').flatMap(line => {

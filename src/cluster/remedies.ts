@@ -1,4 +1,5 @@
 /** Holds the remedies that several messages share, and fits their commands to the tools and logs of a node. */
+import { logErrorAndUse } from '../lib/debug-log.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Files } from '../ports.ts';
 import { lastOfTheCluster, pacemaker, type Services } from './units.ts';
@@ -104,7 +105,7 @@ type NodeFiles = Pick<Files, 'type' | 'read'>;
 
 /** Replaces the commands of a text that would not work on this node. It never rejects. */
 export async function forThisNode(text: string, files: NodeFiles): Promise<string> {
-  return withOwnLogs(await inOwnTool(text, files), files).catch(() => text);
+  return withOwnLogs(await inOwnTool(text, files), files).catch(logErrorAndUse(text));
 }
 
 const logFiles = [
@@ -122,7 +123,7 @@ async function withOwnLogs(text: string, files: NodeFiles): Promise<string> {
   const machine = (await files.read('/etc/machine-id'))?.trim() ?? '';
   if ((await files.type(`/run/log/journal/${machine}/system.journal`)) === undefined) return text;
 
-  const types = await Promise.all(logFiles.map(path => files.type(path).catch(() => 'file')));
+  const types = await Promise.all(logFiles.map(path => files.type(path).catch(logErrorAndUse('file'))));
   const present = logFiles.filter((_, index) => types[index] === 'file');
   const command = present.length > 0 ? ['less', '+G', ...present].join(' ') : 'ls -lt /var/log';
   return text.replace('journalctl --list-boots; ', '').replaceAll(seeLastBoot, command);
@@ -136,7 +137,9 @@ async function inOwnTool(text: string, files: NodeFiles): Promise<string> {
 
 /** True if crmsh is installed and pcs is not. Returns false if muster cannot check that. */
 export async function hasOnlyCrmsh(files: Pick<Files, 'type'>): Promise<boolean> {
-  const [pcs, crm] = await Promise.all([files.type('/usr/sbin/pcs'), files.type('/usr/sbin/crm')]).catch(() => []);
+  const [pcs, crm] = await Promise.all([files.type('/usr/sbin/pcs'), files.type('/usr/sbin/crm')]).catch(
+    logErrorAndUse([]),
+  );
   return pcs === undefined && crm !== undefined;
 }
 

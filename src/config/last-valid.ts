@@ -3,6 +3,7 @@
  * files invalid.
  */
 import * as z from 'zod/mini';
+import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import type { Files } from '../ports.ts';
 import type { Config } from './config.ts';
 import { surroundings, type LoadOptions } from './load-config.ts';
@@ -30,7 +31,7 @@ export async function keepValid(sources: readonly SourceText[], files: Files): P
 /** Returns the last valid configuration, or undefined if no usable copy was kept. Never throws. */
 export async function readLastValid(files: LoadOptions['files']): Promise<Config | undefined> {
   // A configuration file counts as deleted only if it is certainly missing, not if stat fails on it for another reason.
-  const isThere = async (path: string) => (await files.type(path).catch(() => 'unreadable')) !== undefined;
+  const isThere = async (path: string) => (await files.type(path).catch(logErrorAndUse('unreadable'))) !== undefined;
   try {
     if (await distrustOf(lastValidPath, files)) return undefined;
     const saved = schema.parse(JSON.parse((await files.read(lastValidPath, Infinity)) ?? '')).files;
@@ -44,7 +45,8 @@ export async function readLastValid(files: LoadOptions['files']): Promise<Config
     // without it, or if muster.yaml is deleted too.
     const remaining = there[0] ? kept.filter((_, index) => there[index]) : kept;
     return readConfig(remaining, undefined, around).config ?? readConfig(kept, undefined, around).config;
-  } catch {
+  } catch (error) {
+    logError(error);
     return undefined;
   }
 }

@@ -1,5 +1,6 @@
 /** Loads the Config of this machine: it finds the files, checks who can write them, and reads them. */
 import { quorumOptions, readCorosyncConf } from '../cluster/corosync-conf.ts';
+import { logError } from '../lib/debug-log.ts';
 import { messageOf } from '../lib/text.ts';
 import type { Files } from '../ports.ts';
 import type { Diagnostic, Problem } from './diagnostic.ts';
@@ -80,12 +81,12 @@ export async function loadConfig(options: LoadOptions): Promise<LoadResult> {
  * list of services. An unreadable corosync.conf is ignored here and reported elsewhere.
  */
 export async function surroundings(files: LoadOptions['files']): Promise<Surroundings> {
-  const typeOf = (root: string, unit: string) => files.type(`${root}/systemd/system/${unit}`).catch(() => undefined);
+  const typeOf = (root: string, unit: string) => files.type(`${root}/systemd/system/${unit}`).catch(logError);
   const roots = ['/usr/lib', '/usr/local/lib', '/etc', '/lib'];
   const isInstalled = async (unit: string) => (await Promise.all(roots.map(root => typeOf(root, unit)))).some(Boolean);
 
   const [conf, pacemaker, pcsd, inEtc] = await Promise.all([
-    readCorosyncConf(files, largestFile).catch(() => undefined),
+    readCorosyncConf(files, largestFile).catch(logError),
     isInstalled('pacemaker.service'),
     isInstalled('pcsd.service'),
     typeOf('/etc', 'pcsd.service'),

@@ -3,6 +3,7 @@
  * passwords anywhere, especially after a typo, and no pattern would find them all.
  */
 import { join } from 'node:path';
+import { logError } from '../lib/debug-log.ts';
 import { problems } from '../messages/problems.ts';
 import type { Files } from '../ports.ts';
 import type { Diagnostic } from './diagnostic.ts';
@@ -22,7 +23,7 @@ export async function isPublic(path: string, files: Pick<Files, 'entry'>): Promi
   let links = 0;
 
   for (let name = ahead.shift(); name !== undefined; name = ahead.shift()) {
-    const entry = await files.entry(join(here, name)).catch(() => undefined);
+    const entry = await files.entry(join(here, name)).catch(logError);
     if (!entry || links > mostLinks) return false;
     if (entry.target === undefined) {
       if ((entry.mode & (entry.type === 'directory' ? othersMayEnter : othersMayRead)) === 0) return false;

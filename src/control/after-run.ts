@@ -7,6 +7,7 @@ import { keepValid } from '../config/last-valid.ts';
 import type { Outcome } from '../engine/event.ts';
 import type { RunResult } from '../engine/run.ts';
 import { timedOut } from '../lib/async.ts';
+import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import { formatDuration } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { addRun } from '../report/history.ts';
@@ -37,7 +38,7 @@ export async function alertConsole(
  */
 export async function keepRecords(caller: Operator, report: Report, toKeep: FileToRun['toKeep']): Promise<void> {
   const adding = caller.within(diskLimit, addRun(caller.history, report));
-  const keeping = toKeep && caller.system.userId === 0 && keepValid(toKeep, caller.host.files).catch(() => undefined);
+  const keeping = toKeep && caller.system.userId === 0 && keepValid(toKeep, caller.host.files).catch(logError);
   const [added] = await Promise.all([adding, keeping && caller.within(diskLimit, keeping)]);
   if (added === timedOut)
     caller.notice('report-not-kept', { reason: `its disk did not answer within ${formatDuration(diskLimit)}` });
@@ -55,5 +56,5 @@ export async function leaveToAdministrator(
 ): Promise<void> {
   if (caller.atBoot || !needsSomebody.has(outcome)) return;
   const hasStarted = report.services.some(one => clusterDaemons.includes(one.unit) && one.attempts.length > 0);
-  if (hasStarted) await endBootRun(ports).catch(() => false);
+  if (hasStarted) await endBootRun(ports).catch(logErrorAndUse(false));
 }

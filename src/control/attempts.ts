@@ -6,6 +6,7 @@ import { clusterDaemons, lastOfTheCluster } from '../cluster/units.ts';
 import { restartStatus } from '../engine/ending.ts';
 import type { Attempt, BootSoFar } from '../engine/event.ts';
 import { timedOut } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { joinNames } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
@@ -48,12 +49,7 @@ export async function bootBefore(
 
   // The cluster may have run for weeks since a boot that failed, and a start after that is no part of the boot.
   const unit = lastOfTheCluster(report.services.map(({ unit }) => unit));
-  const facts =
-    unit &&
-    (await caller.within(
-      askingLimit,
-      ports.systemd.unit(unit).catch(() => undefined),
-    ));
+  const facts = unit && (await caller.within(askingLimit, ports.systemd.unit(unit).catch(logError)));
   if (!facts || facts === timedOut) return boot;
   if (facts.activeEnterAt > writtenAtMs)
     return { ...(until(facts.activeEnterAt) ?? boot), isOver: true, endedBy: startedWithoutMuster };

@@ -1,6 +1,7 @@
 /** Lets `muster skip` ask a running `muster up`, which is another process, to stop waiting for a prerequisite. */
 import type { Orders } from '../engine/context.ts';
 import { oneAtATime } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { printable } from '../lib/terminal-text.ts';
 import { joinNames, messageOf } from '../lib/text.ts';
@@ -115,7 +116,7 @@ async function writeRequest(caller: Operator, asked: readonly string[], key: Run
  */
 export function followSkips(caller: Operator, orders: Orders, key: RunKey, over: AbortSignal): void {
   const passOn = oneAtATime(async () => {
-    const text = await caller.host.files.read(skipPath(caller)).catch(() => undefined);
+    const text = await caller.host.files.read(skipPath(caller)).catch(logError);
     if (over.aborted) return;
     for (const { name, by } of parseSkips(text, key)) orders.give({ is: 'skip', name, by });
   });

@@ -7,6 +7,7 @@ import { leaveQueue } from '../gate/parking.ts';
 import { giveSignsOfLife } from '../gate/signs-of-life.ts';
 import { bootUnit, gateUnit } from '../gate/units.ts';
 import { clusterDaemons } from '../cluster/units.ts';
+import { logError } from '../lib/debug-log.ts';
 import { isInactive } from '../systemd/systemd.ts';
 import { isDown } from '../engine/stop-in-order.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
@@ -142,7 +143,7 @@ const stopLimit: Milliseconds = 150_000;
  */
 export function letBootEnd(ports: Ports): void {
   // Ignore errors here, because the run reports an unreachable systemd by itself.
-  leaveQueue(ports).catch(() => undefined);
+  leaveQueue(ports).catch(logError);
 }
 
 /**

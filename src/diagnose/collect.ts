@@ -4,6 +4,7 @@ import { linesOf, readLog, secondsOf, strayLinesCommand } from '../cluster/logs.
 import { qdevice, sbds } from '../cluster/units.ts';
 import { findMissingCarrier } from '../kinds/ring-addresses.ts';
 import { timedOut, within } from '../lib/async.ts';
+import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { redact } from '../lib/redact.ts';
 import type { CommandResult, Ports } from '../ports.ts';
@@ -77,7 +78,7 @@ export async function collectEvidence(ports: Ports, question: Question, signal: 
  * Reads the AppArmor and SELinux denials, out-of-memory kills and segfaults that were logged since `muster up` began.
  */
 async function kernelLog(search: Search): Promise<OutputEvidence[]> {
-  const exists = async (path: string) => (await search.ports.files.read(path).catch(() => undefined)) !== undefined;
+  const exists = async (path: string) => (await search.ports.files.read(path).catch(logError)) !== undefined;
   // In a container, muster skips the kernel log. It is shared with the host and other containers, whose daemons have
   // the same names.
   if (await exists('/run/systemd/container')) return [];
@@ -110,7 +111,7 @@ async function kernelLog(search: Search): Promise<OutputEvidence[]> {
  */
 async function collectUnit(search: Search, unit: string): Promise<UnitEvidence | undefined> {
   const { ports, signal, since, services } = search;
-  const answer = await within(ports.systemd.details(unit), answerLimit, ports.clock, signal).catch(() => undefined);
+  const answer = await within(ports.systemd.details(unit), answerLimit, ports.clock, signal).catch(logError);
   const details = answer === timedOut ? undefined : answer;
   const state = stateOf(unit, details);
   if (!wasStarted(state) && !services.includes(unit)) return undefined;
@@ -122,7 +123,7 @@ async function collectUnit(search: Search, unit: string): Promise<UnitEvidence |
     // Limit the log by start time too, because the unit's invocation id may be empty. systemd forgets that id after a
     // successful exit, and counts pacemaker's fatal status 100 as a success.
     readLog(ports, { unit, id: details.invocationId, user: details.service?.user, since }, signal, logLimits).catch(
-      () => noLog,
+      logErrorAndUse(noLog),
     ),
     state.activeState === 'active' ? undefined : run(search, strayLines),
   ]);
@@ -174,7 +175,7 @@ async function askTool(search: Search, argv: Argv, keep = (all: string[]) => all
 
 function run({ ports, signal }: Search, argv: Argv): Promise<Partial<CommandResult>> {
   const options = { timeout: toolLimit, signal, maxOutput: 64 * 1024 };
-  return ports.commands.run(argv, options).catch(() => ({ spawnError: 'aborted' }));
+  return ports.commands.run(argv, options).catch(logErrorAndUse({ spawnError: 'aborted' }));
 }
 
 function problemOf({ timedOut: late, spawnError, signal }: Partial<CommandResult>): string {

@@ -3,6 +3,7 @@ import { clusterNodes, confSections, readCorosyncConf } from '../cluster/corosyn
 import { forThisNode } from '../cluster/remedies.ts';
 import { sbdDisksOf } from '../cluster/sbd.ts';
 import { nodeByHostname } from '../kinds/peers.ts';
+import { logErrorAndUse } from '../lib/debug-log.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
@@ -23,7 +24,7 @@ const placeholders: readonly (readonly [RegExp, (ports: Ports) => Promise<string
 export async function withOwnNames(remedy: string, ports: Ports): Promise<string> {
   let text = remedy;
   for (const [placeholder, ask] of placeholders) {
-    const words = text.search(placeholder) < 0 ? [] : await ask(ports).catch(() => []);
+    const words = text.search(placeholder) < 0 ? [] : await ask(ports).catch(logErrorAndUse([]));
     if (words.length > 0) text = text.replaceAll(placeholder, () => words.map(shellQuote).join(' '));
   }
   return forThisNode(text, ports.files);

@@ -18,6 +18,7 @@ import { WaitingUnits } from '../gate/waiting-units.ts';
 import { clusterDaemons, type Services } from '../cluster/units.ts';
 import { awaitedUnits } from '../config/prerequisite-units.ts';
 import { untilAborted } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isUp, SystemdError, type Job, type UnitState } from '../systemd/systemd.ts';
 import { noteParked, type KeptBoot } from './boot-notes.ts';
@@ -87,10 +88,10 @@ export class BootQueue {
     const earlier = unitsOf(config).filter(unit => comesBeforeDaemons(unit, config));
     for (const unit of [gateUnit, ...earlier, ...daemonsOf(config)])
       unitStates.onChange(unit, () => this.#changes.poke());
-    unitStates.follow([requestedTarget]).catch(() => undefined);
-    this.#inTurn(() => this.#waiting.load()).catch(() => undefined);
+    unitStates.follow([requestedTarget]).catch(logError);
+    this.#inTurn(() => this.#waiting.load()).catch(logError);
     // The background loop rejects only when muster is told to stop or the run ends, so its error is ignored.
-    this.#tend().catch(() => undefined);
+    this.#tend().catch(logError);
   }
 
   /**
@@ -242,7 +243,7 @@ export class BootQueue {
 
   #inTurn<T>(change: () => Promise<T>): Promise<T> {
     const turn = this.#latest.then(change);
-    this.#latest = turn.catch(() => undefined);
+    this.#latest = turn.catch(logError);
     return untilAborted(turn, this.#context.stop.signal);
   }
 
@@ -336,8 +337,8 @@ export class BootQueue {
     if (gate?.job && gate.activeState !== 'deactivating') {
       this.openedFor = this.bootWait.isRequested ? 'request' : 'prerequisites';
       // Do not wait for the answer. corosync could start meanwhile, and muster would think that somebody else did that.
-      passGate(gate.job.id, ports).catch(() => undefined);
-      this.#inTurn(() => this.#waiting.dropStopped()).catch(() => undefined);
+      passGate(gate.job.id, ports).catch(logError);
+      this.#inTurn(() => this.#waiting.dropStopped()).catch(logError);
     }
     if (areQueued) this.#follow(states);
   }
@@ -346,7 +347,7 @@ export class BootQueue {
     for (const { name } of states.filter(({ job }) => job?.type === 'start')) {
       const job = this.#context.ports.systemd.follow(name);
       // The run may end before anybody awaits this job.
-      job.catch(() => undefined);
+      job.catch(logError);
       this.#jobs.set(name, job);
     }
   }

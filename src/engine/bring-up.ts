@@ -7,6 +7,7 @@ import { gateUnit } from '../gate/units.ts';
 import { abandonedLockspace } from '../cluster/dlm.ts';
 import { behindTheCluster, corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import { timedOut, untilAborted, within } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import { clauses, listing } from '../lib/text.ts';
 import { isUp, SystemdError } from '../systemd/systemd.ts';
 import { unmetKernelCondition, whyKeptByKernel } from '../systemd/failures.ts';
@@ -127,7 +128,7 @@ async function preflight(context: RunContext): Promise<Ending | undefined> {
   for (const { name, conditions } of read.filter(({ name }) => !later.includes(name))) {
     // Ignore an unreadable kernel command line, because systemd still checks ConditionKernelCommandLine= when it starts
     // the unit.
-    const condition = await unmetKernelCondition({ conditions }, ports.files).catch(() => undefined);
+    const condition = await unmetKernelCondition({ conditions }, ports.files).catch(logError);
     const failure = condition && whyKeptByKernel(condition);
     if (failure) return { outcome: 'held', reason: `${name} ${failure.fact}`, advice: failure.remedy, culprit: name };
   }

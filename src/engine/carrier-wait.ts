@@ -3,6 +3,7 @@
  * because a direct cable to a dead peer never gets a carrier. So this wait cannot fail a run.
  */
 import { pathInThisBoot } from '../gate/parked-list.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import type { RunContext } from './context.ts';
@@ -46,8 +47,9 @@ export class CarrierWait {
   async #begin(): Promise<void> {
     try {
       this.#endsAt = await recordEnd(this.#context.ports);
-    } catch {
+    } catch (error) {
       // Without the record each attempt would wait anew, so none does.
+      logError(error);
       this.#endsAt = 0;
     }
   }

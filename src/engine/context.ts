@@ -7,6 +7,7 @@ import type { Diagnosis, Question, Repair, Running } from '../cluster/evidence.t
 import { clusterDaemons, corosync, managerOf } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { scope } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Finding, Obstacle, WarningCode } from '../messages/findings.ts';
 import type { Clock, Ports } from '../ports.ts';
@@ -169,7 +170,8 @@ export function createEmitter(clock: Clock, sinks: readonly EventSink[]): Emit {
     for (const sink of live) {
       try {
         sink(event);
-      } catch {
+      } catch (error) {
+        logError(error);
         live.delete(sink);
       }
     }

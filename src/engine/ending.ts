@@ -6,6 +6,7 @@
  */
 import { pacemaker } from '../cluster/units.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
+import { logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { ReasonCode } from '../lib/reason-code.ts';
 import { shellQuote } from '../lib/shell.ts';
@@ -180,14 +181,16 @@ export async function reportEvidence(
   const { examiner, config, ports, stop, emit } = context;
   if (!examiner.findEvidence || stop.signal.aborted || lostSystemd || outcome === 'held') return;
   const asked = examiner.findEvidence(config, outcome !== 'ready' || obstacles.length > 0, ports);
-  const found = await within(asked, limit, ports.clock, stop.signal).catch(() => []);
+  const found = await within(asked, limit, ports.clock, stop.signal).catch(logErrorAndUse([]));
   if (found !== timedOut) for (const finding of found) emit({ type: 'finding', finding });
 }
 
 async function reportFindings(context: RunContext, known: ReadonlyMap<string, UnitFacts>): Promise<readonly Finding[]> {
   const { findings, ports, stop, emit } = context;
   if (!findings || stop.signal.aborted) return [];
-  const found = await within(Promise.resolve(known).then(findings), limit, ports.clock, stop.signal).catch(() => []);
+  const found = await within(Promise.resolve(known).then(findings), limit, ports.clock, stop.signal).catch(
+    logErrorAndUse([]),
+  );
   if (found === timedOut) return [];
   for (const finding of found) emit({ type: 'finding', finding });
   return found;

@@ -8,6 +8,7 @@ import { fencesLateNodes, safeDelay } from '../cluster/startup-fencing.ts';
 import { pacemaker } from '../cluster/units.ts';
 import type { Prerequisite } from '../config/config.ts';
 import { ignoreAbort } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { askPeers, type PeerCorosync } from '../services/peer-corosync.ts';
@@ -89,8 +90,8 @@ function gainsByGivingUp(awaited: readonly Prerequisite[], statuses: WaitStatuse
 async function watchPeers(ports: Ports, setDue: (isDue: boolean) => void, signal: AbortSignal): Promise<void> {
   const { clock, files } = ports;
   const began = clock.now();
-  const conf = (await readCorosyncConf(files).catch(() => undefined)) ?? '';
-  const cib = await readCib(files).catch(() => undefined);
+  const conf = (await readCorosyncConf(files).catch(logError)) ?? '';
+  const cib = await readCib(files).catch(logError);
   if (!fencesLateNodes(quorumOptions(conf), cib)) return;
 
   // To avoid fencing, this node must start within `safeDelay` of when muster last saw corosync down on all peers. Until

@@ -4,6 +4,7 @@ import { enableCluster, forThisNode } from '../cluster/remedies.ts';
 import { agentDepsTarget, corosync, managerOf, sbds } from '../cluster/units.ts';
 import { prerequisiteUnits, unitsUnderTheCluster, type PrerequisiteUnit } from '../config/prerequisite-units.ts';
 import { ignoreAbort, scope, timedOut, within } from '../lib/async.ts';
+import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { shellQuote } from '../lib/shell.ts';
 import { shortList } from '../lib/text.ts';
@@ -106,7 +107,7 @@ function jobRechecker(context: RunContext, units: readonly string[], starting: S
       await clock.sleep(Math.max(0, dueAt - clock.now()), signal);
       dueAt = clock.now() + recheckEvery;
       // A failed question must not end the run, because a signal or the next answer may still report the job's end.
-      await recheck().catch(() => undefined);
+      await recheck().catch(logError);
     }
   }
 
@@ -192,7 +193,7 @@ export async function blockedEnding(
   // which service hangs.
   const asked = blockers.map(async job => {
     const id = unitStates.get(job.split('/')[0] ?? '')?.job?.id;
-    const ahead = id === undefined ? [] : await ports.systemd.jobsBefore(id).catch(() => []);
+    const ahead = id === undefined ? [] : await ports.systemd.jobsBefore(id).catch(logErrorAndUse([]));
     return ahead.length === 0 ? job : `${job} (waits for ${shortList(ahead)})`;
   });
   const answer = await within(Promise.all(asked), answerWithin, ports.clock, stop.signal);

@@ -6,6 +6,7 @@ import { forThisNode, seeLastBoot } from '../cluster/remedies.ts';
 import { dirname } from 'node:path';
 import * as z from 'zod/mini';
 import type { Rejoin } from '../config/config.ts';
+import { logError } from '../lib/debug-log.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { formatMoment, isoTime, millisecondsOf } from '../lib/iso-time.ts';
 import { messageOf } from '../lib/text.ts';
@@ -109,7 +110,7 @@ export function createRejoinGuard({ files, clock, rejoin, bootId }: GuardOptions
     enter: () => (entered = consider(true)),
     async leave() {
       const record = (await entered)?.record;
-      if (record && record.waiting !== null) await save({ ...record, waiting: null }).catch(() => undefined);
+      if (record && record.waiting !== null) await save({ ...record, waiting: null }).catch(logError);
     },
     isMarked: () => isMarkedAsRunning(files),
     release: async once => save(recordRelease({ ...(await read(files)), bootId, now: '' }, once)),
@@ -123,7 +124,7 @@ export async function isMarkedAsRunning(files: Pick<Files, 'read'>): Promise<boo
 
 /** Returns how many boots in a row have started the cluster after a crash. That needs no `rejoin` settings. */
 export async function countCrashes(files: Pick<Files, 'read'>): Promise<number> {
-  const boots = await files.read(pathOf(crashesName)).catch(() => undefined);
+  const boots = await files.read(pathOf(crashesName)).catch(logError);
   return new Set(boots?.match(/^[\da-f-]{36}$/gm)).size;
 }
 
@@ -316,7 +317,8 @@ export const emptyGuardRecord: GuardRecord = {
 export function parseRecord(text: string): GuardRecord | undefined {
   try {
     return schema.safeParse(JSON.parse(text)).data;
-  } catch {
+  } catch (error) {
+    logError(error);
     return undefined;
   }
 }

@@ -3,6 +3,7 @@ import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
 import { waitsInFront } from '../config/plan.ts';
 import { scope, timedOut, untilAborted, within } from '../lib/async.ts';
+import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { ReasonCode } from '../lib/reason-code.ts';
 import { listing } from '../lib/text.ts';
@@ -73,7 +74,7 @@ export function judgeRefusal(unit: string, refusal: Refusal): StartFailure {
 /** Returns the dependencies that are down. systemd says only that a dependency did not start, but not which one. */
 export async function dependenciesDown({ ports }: RunContext, { unit }: JobEnd): Promise<UnitState[]> {
   const required = [...new Set([...unit.requires, ...unit.bindsTo, ...unit.requisite])];
-  const states = await ports.systemd.list(required).catch(() => []);
+  const states = await ports.systemd.list(required).catch(logErrorAndUse([]));
   return states.filter(state => !isUp(state));
 }
 
@@ -181,14 +182,16 @@ async function inQueue(context: RunContext, unit: string, job: Job, limit: Milli
 
 /** Cancels a queued start job because muster was told to stop. A failure to cancel is ignored. */
 async function cancelQueued({ ports, emit, progress, finished }: RunContext, unit: string, job: Job): Promise<void> {
-  const cancelled = await within(ports.systemd.cancel(job.id), cancelLimit, ports.clock, finished).catch(() => false);
+  const cancelled = await within(ports.systemd.cancel(job.id), cancelLimit, ports.clock, finished).catch(
+    logErrorAndUse(false),
+  );
   if (cancelled !== true) return;
   // One request has queued both daemons, so cancelling corosync's job has ended pacemaker's job too.
   if (unit === corosync) progress.requested.delete(pacemaker);
 
   // Check whether the unit is really inactive. Its start may have begun just before muster cancelled the job, and then
   // it continues.
-  const [state] = await ports.systemd.list([unit]).catch(() => [undefined]);
+  const [state] = await ports.systemd.list([unit]).catch(logErrorAndUse([undefined]));
   if (isInactive(state)) {
     progress.requested.delete(unit);
     const detail = 'its start job was still queued and was cancelled';
@@ -199,7 +202,7 @@ async function cancelQueued({ ports, emit, progress, finished }: RunContext, uni
 }
 
 async function describeQueue({ ports }: RunContext, job: Job): Promise<string> {
-  return listing(' behind', await ports.systemd.jobsBefore(job.id).catch(() => []));
+  return listing(' behind', await ports.systemd.jobsBefore(job.id).catch(logErrorAndUse([])));
 }
 
 /**
@@ -225,7 +228,7 @@ export async function hasStopped(
   using listening = scope();
   const changes = new Wakeup();
   context.unitStates.onChange(unit, () => changes.poke(), listening.signal);
-  context.unitStates.follow([unit]).catch(() => undefined);
+  context.unitStates.follow([unit]).catch(logError);
 
   // Query systemd instead of the cached state, because the D-Bus signal about the stop job may not have arrived yet.
   while ((await systemd.list([unit]))[0]?.job) {
@@ -245,7 +248,7 @@ export function stopAtShutdown({ unitStates, stop }: RunContext): void {
     // that, because D-Bus may be gone before it answers.
     if (activeState === 'inactive' && job) stop.request('shutdown');
   });
-  unitStates.follow(['shutdown.target']).catch(() => undefined);
+  unitStates.follow(['shutdown.target']).catch(logError);
 }
 
 /** muster waits this long for systemd to say whether the system is shutting down. */
@@ -262,10 +265,10 @@ export async function noticeShutdown({ ports, stop, finished }: RunContext): Pro
     if (state !== 'starting') return state === 'stopping';
     return (await ports.systemd.list(['shutdown.target'])).some(({ job }) => job?.type === 'start');
   };
-  const answer = await within(isStopping(), answerLimit, ports.clock, finished).catch(() => false);
+  const answer = await within(isStopping(), answerLimit, ports.clock, finished).catch(logErrorAndUse(false));
   // Late in a shutdown, D-Bus is gone and systemd cannot answer. Process 1 is then named systemd-shutdown, so check
   // that name too.
-  const firstProcess = () => ports.files.read('/proc/1/comm').catch(() => undefined);
+  const firstProcess = () => ports.files.read('/proc/1/comm').catch(logError);
   const goesDown = answer === true || (await firstProcess())?.startsWith('systemd-shutdow');
   if (goesDown && !finished.aborted) stop.request('shutdown');
 }

@@ -2,6 +2,7 @@
 import { corosync, pacemaker, qdevice } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
 import { timedOut, within } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isUp, type Job, type JobEnd, type JobRequest } from '../systemd/systemd.ts';
 import type { BootQueue } from './boot-queue.ts';
@@ -88,7 +89,7 @@ export class JointStart {
     const job = await (this.#queue.takeJob(corosync) ?? ports.systemd.follow(corosync));
     if (job.id !== 0) return { job };
     const ended = job.ended.then(async end => ({ ...end, result: await missedResult(this.#context, end) }));
-    ended.catch(() => undefined);
+    ended.catch(logError);
     return { job: { ...job, ended } };
   }
 

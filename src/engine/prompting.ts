@@ -6,6 +6,7 @@ import { readCib, unitsOfResource } from '../cluster/cib.ts';
 import { keepNeeded } from '../gate/needed-units.ts';
 import type { Action, UnitToStart } from '../kinds/condition.ts';
 import { ignoreAbort, scope, untilAborted, within } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import {
   restartIsDue,
@@ -80,8 +81,8 @@ export async function startOnDemand(
   prompted: Omit<Prompted, 'isAwaited'>,
 ): Promise<Job | 'would-start' | undefined> {
   // A CIB that muster cannot read must not keep the node down.
-  const [cib] = await Promise.allSettled([readCib(context.ports.files)]);
-  const resources = cib.status === 'fulfilled' ? (cib.value?.resources ?? []) : [];
+  const cib = await readCib(context.ports.files).catch(logError);
+  const resources = cib?.resources ?? [];
   if (!resources.flatMap(unitsOfResource).includes(toStart.unit)) return startOnce(context, toStart, prompted);
   prompted.note(`muster does not start ${toStart.unit}, because it is a resource of the cluster`);
   return undefined;
@@ -96,7 +97,7 @@ async function startAfterFailures(
   const { signal } = prompted;
   let job = first;
   for (let pause = firstPause; ; pause = Math.min(longestPause, 2 * pause)) {
-    const ended = job?.ended.catch(() => undefined);
+    const ended = job?.ended.catch(logError);
     const end = ended && (await untilAborted(ended, signal));
     await untilStartIsDue(context, toStart.unit, end, signal);
 
@@ -125,7 +126,7 @@ async function untilStartIsDue(
   const failure = Promise.withResolvers<UnitState>();
   // A cancelled job means that somebody has stopped the unit, although a oneshot then shows as failed.
   if (end?.result !== 'canceled') {
-    unitStates.follow([unit]).catch(() => undefined);
+    unitStates.follow([unit]).catch(logError);
     const hasFailed = (state: UnitState): boolean => state.activeState === 'failed' && !restartIsDue(state);
     unitStates.when(unit, hasFailed, failure.resolve, listening.signal);
   }
@@ -196,6 +197,6 @@ async function startUnit(
     const verdict = judgeJobEnd(end);
     if (verdict.is !== 'active') note(`muster tried to start ${unit}, but ${verdict.detail}`);
   };
-  request.job.ended.then(noteEnd, () => undefined);
+  request.job.ended.then(noteEnd, logError);
   return request.job;
 }

@@ -5,6 +5,7 @@
 import { attributes } from '../cluster/overview.ts';
 import { pacemaker } from '../cluster/units.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isoTime } from '../lib/iso-time.ts';
 import type { CommandResult, Ports } from '../ports.ts';
@@ -82,7 +83,7 @@ export class Publisher {
       }
     };
 
-    const reason = await within(untilWritten(), patience, this.#ports.clock, signal).catch(() => undefined);
+    const reason = await within(untilWritten(), patience, this.#ports.clock, signal).catch(logError);
     return reason === timedOut ? "pacemaker's attribute daemon did not accept them within 5s" : reason;
   }
 

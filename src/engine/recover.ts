@@ -7,6 +7,7 @@ import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { behindTheGate } from '../config/behind-the-gate.ts';
 import type { Config, Service } from '../config/config.ts';
 import type { Observation } from '../kinds/condition.ts';
+import { logError } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { isStalled } from '../services/pacemaker-remote.ts';
@@ -82,7 +83,7 @@ export async function findTroubles(config: Config, ports: Ports, signal: AbortSi
  */
 async function waitsForPeers({ reasonCode }: Observation, { systemd, files, clock }: Ports): Promise<boolean> {
   if (reasonCode !== 'no-dc') return false;
-  const [cib, { activeEnterAt }] = await Promise.all([readCib(files).catch(() => undefined), systemd.unit(pacemaker)]);
+  const [cib, { activeEnterAt }] = await Promise.all([readCib(files).catch(logError), systemd.unit(pacemaker)]);
   const deadtime = pacemakerTime(cib?.options.get('dc-deadtime') ?? '') ?? 0;
   return clock.now() - activeEnterAt < deadtime + afterDeadtime;
 }

@@ -5,6 +5,7 @@
 import { ownStopNote } from '../gate/units.ts';
 import { corosync } from '../cluster/units.ts';
 import { timedOut, within } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { messageOf } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
@@ -85,7 +86,7 @@ async function comesToRest(context: RunContext): Promise<boolean> {
  * Returns the time since boot as the age of process 1, because a container's uptime counts from the boot of its host.
  */
 async function sinceBoot({ files, clock }: Ports): Promise<Milliseconds> {
-  const read = (path: string) => files.read(path).catch(() => undefined);
+  const read = (path: string) => files.read(path).catch(logError);
   const [uptime = '', stat = ''] = await Promise.all([read('/proc/uptime'), read('/proc/1/stat')]);
   // proc_pid_stat(5): starttime is the 20th field after the name, in hundredths of a second.
   const started = Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19]) * 10;
@@ -113,7 +114,7 @@ export async function watchOver(context: RunContext): Promise<void> {
 
   // Remove /run/muster/own-stop, which may be left from muster's own stop of the cluster. With that file,
   // muster-guard.service would not record the next stop as a clean one.
-  if (usesGuard(config.rejoin)) await ports.files.remove(ownStopNote).catch(() => undefined);
+  if (usesGuard(config.rejoin)) await ports.files.remove(ownStopNote).catch(logError);
 
   const unit = await ports.systemd.unit(guardUnit);
   // Start muster-guard.service only if it is enabled, because systemd would otherwise stop it again at once. The

@@ -2,6 +2,7 @@
 import { linesOf, secondsOf, strayLinesCommand } from '../cluster/logs.ts';
 import { askMsgwait, foundFencingMessage, startDelayOf } from '../cluster/sbd.ts';
 import { sbds } from '../cluster/units.ts';
+import { logErrorAndUse } from '../lib/debug-log.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
 import type { UnitDetails, UnitState } from '../systemd/systemd.ts';
@@ -31,7 +32,7 @@ export async function whySbdCannotStart(
 }
 
 async function whyAlwaysLate({ ports, stop }: RunContext, { service }: UnitDetails): Promise<string | undefined> {
-  const { values } = await daemonSettings('sbd', ports.files).catch(() => noSettings);
+  const { values } = await daemonSettings('sbd', ports.files).catch(logErrorAndUse(noSettings));
   const setting = startDelayOf(values);
   const delay = setting === 'msgwait' ? await askMsgwait(values, ports.commands, stop.signal) : setting;
   const limit = service?.timeoutStartMs ?? Infinity;

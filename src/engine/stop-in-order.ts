@@ -5,6 +5,7 @@
 import { ownStopNote } from '../gate/units.ts';
 import { corosync, managerOf, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { processesOf } from '../services/pacemaker-remote.ts';
@@ -94,7 +95,7 @@ async function stopOne(unit: string, ports: Ports, report: ReportStep, signal: A
   if ('refused' in request) return failedStop(unit, `systemd refused: ${request.refused.message}`);
 
   using checking = scope(signal);
-  if (isManager(unit)) reportResources(unit, ports, report, checking.signal).catch(() => undefined);
+  if (isManager(unit)) reportResources(unit, ports, report, checking.signal).catch(logError);
   const ended = await within(request.job.ended, limit + grace, clock, signal);
   if (ended === timedOut)
     return failedStop(unit, `it is still stopping after ${formatDuration(limit + grace)}, and systemd continues`);
@@ -255,7 +256,7 @@ async function stopCorosync(context: RunContext, { job }: UnitState): Promise<st
  * earlier crash. A write error is ignored, because corosync must stop regardless.
  */
 async function noteOwnStop({ guard, config, ports }: RunContext): Promise<void> {
-  if (guard && usesGuard(config.rejoin)) await ports.files.write(ownStopNote, '').catch(() => undefined);
+  if (guard && usesGuard(config.rejoin)) await ports.files.write(ownStopNote, '').catch(logError);
 }
 
 /** systemd soon restarts a failed pacemaker (Restart=). Whether it runs is known only after that, within this time. */

@@ -6,6 +6,7 @@ import { corosync, pacemaker } from '../cluster/units.ts';
 import { enabledButUnlisted } from '../gate/enabled.ts';
 import { fallbackUnit, noOrderNote, requestedTarget, waitingTarget } from '../gate/units.ts';
 import { scope, untilAborted } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isInactive, isUp } from '../systemd/systemd.ts';
 import type { BootWait } from './boot-wait.ts';
@@ -64,7 +65,7 @@ export class StopOrders implements Disposable {
     if (unitStates.get(waitingTarget)?.loadState !== 'loaded') return;
 
     const wasUpAtFirst = isUp(unitStates.get(waitingTarget));
-    this.#judging = this.#sources.follow(daemons).catch(() => undefined);
+    this.#judging = this.#sources.follow(daemons).catch(logError);
     this.#watchTarget(wasUpAtFirst);
     if (progress.isUntouched && (await this.#hasMissedStop(wasUpAtFirst))) {
       await this.#judging;
@@ -112,7 +113,7 @@ export class StopOrders implements Disposable {
     let wasUp = wasUpAtFirst;
     const note = () => {
       const isUpNow = isUp(unitStates.get(waitingTarget));
-      if (wasUp && !isUpNow) this.#judging = this.#judging.then(judgeIfStillDown).catch(() => undefined);
+      if (wasUp && !isUpNow) this.#judging = this.#judging.then(judgeIfStillDown).catch(logError);
       wasUp = isUpNow;
     };
     unitStates.onChange(waitingTarget, note, this.#listening.signal);
@@ -137,13 +138,13 @@ export class StopOrders implements Disposable {
   async #dismiss(): Promise<void> {
     const { files, systemd } = this.#context.ports;
     const { activeExitAt } = await systemd.unit(waitingTarget);
-    await files.write(noOrderNote, `${Math.ceil(activeExitAt * 1000)}\n`).catch(() => undefined);
+    await files.write(noOrderNote, `${Math.ceil(activeExitAt * 1000)}\n`).catch(logError);
     await systemd.start(waitingTarget);
   }
 
   async #dismissedUntil(): Promise<Milliseconds> {
     const mayBeParking = isGateShut(this.#context);
-    const note = await this.#context.ports.files.read(noOrderNote).catch(() => undefined);
+    const note = await this.#context.ports.files.read(noOrderNote).catch(logError);
     if (note === undefined) return -Infinity;
     if (/^\d+\n/.test(note)) return Number(note) / 1000;
     // The fallback notes no time until it has parked the jobs. A script that was killed must not silence later stops.

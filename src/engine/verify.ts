@@ -16,6 +16,7 @@ import { invocationOf, lastLog } from '../cluster/logs.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { messageOf } from '../lib/text.ts';
 import type { Obstacle } from '../messages/findings.ts';
@@ -107,7 +108,9 @@ export class Verification {
   /** Begins to verify a service, which must be active. */
   begin(service: Service, nextStart?: Promise<unknown>, start?: Attempts): void {
     let isStarting = nextStart !== undefined;
-    void Promise.allSettled([nextStart]).then(() => (isStarting = false));
+    void Promise.resolve(nextStart)
+      .catch(logError)
+      .then(() => (isStarting = false));
     const isNextStarting = () => isStarting;
 
     const check = {
@@ -118,7 +121,7 @@ export class Verification {
     };
     const proof = this.#prove(check);
     // Avoid an unhandled rejection here. `finish` awaits the same promise, and throws its error.
-    proof.catch(() => undefined);
+    proof.catch(logError);
     this.#checks.push(check);
     this.#proofs.push(proof);
   }

@@ -1,5 +1,6 @@
 /** Finds out whether the administrator wants the cluster to start at boot. */
 import { clusterDaemons, lastOfTheCluster, type Services } from '../cluster/units.ts';
+import { logErrorAndUse } from '../lib/debug-log.ts';
 import type { Ports } from '../ports.ts';
 import { bootUnit } from './units.ts';
 
@@ -37,7 +38,7 @@ export async function isClusterDisabled(
   if (last === undefined) return false;
   // Do not follow the symlink in multi-user.target.wants, because systemd counts even a dangling one as enabling the
   // unit.
-  const entries = await Promise.all([files.entry(enabledMark), files.entry(bootLink(last))]).catch(() => []);
+  const entries = await Promise.all([files.entry(enabledMark), files.entry(bootLink(last))]).catch(logErrorAndUse([]));
   const [mark, link] = entries;
   if (mark === undefined || link !== undefined) return false;
   return (await systemd.unit(last)).unitFileState === 'disabled';

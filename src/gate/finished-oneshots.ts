@@ -6,6 +6,8 @@
  * Each such oneshot gets a condition that fails while a mark exists. muster-once.service makes the marks when the
  * cluster is requested, and muster-catch-up.service removes them. So anybody can still run the oneshot by itself.
  */
+import { settleAll } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Ports } from '../ports.ts';
 import { isUp, type UnitFacts } from '../systemd/systemd.ts';
 import { askOnce, reach } from './behind-the-gate.ts';
@@ -27,12 +29,12 @@ export async function spareFinishedOneshots(waiting: readonly string[], ports: O
   const text = `# Written by muster for this boot.\n[Unit]\nAfter=${onceUnit}\nConditionPathExists=!${marks}/%n\n`;
   const unprepared = oneshots.filter(({ conditions }) => !conditions.some(one => one.parameter.startsWith(marks)));
 
-  await Promise.allSettled([
+  await settleAll([
     files.write(listPath, oneshots.map(({ id }) => `${id}\n`).join('')),
     ...unprepared.map(({ id }) => files.write(`/run/systemd/system/${id}.d/60-muster-once.conf`, text, 0o644)),
   ]);
   // systemd refuses a reload if /run is nearly full. That must keep neither the boot nor the cluster waiting.
-  if (unprepared.length > 0) await systemd.reload().catch(() => undefined);
+  if (unprepared.length > 0) await systemd.reload().catch(logError);
 }
 
 async function oneshotsPulledIn(waiting: readonly string[], { systemd }: OneshotPorts): Promise<UnitFacts[]> {

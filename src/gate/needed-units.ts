@@ -2,6 +2,7 @@
  * systemd stops a unit with StopWhenUnneeded= once the units that want it have lost their jobs. A prerequisite may wait
  * for that unit, so a stand-in of the cluster wants it until the cluster starts or somebody stops it.
  */
+import { settleAll } from '../lib/async.ts';
 import { corosync } from '../cluster/units.ts';
 import type { Ports } from '../ports.ts';
 import { isUp, startIsQueued, SystemdError, type UnitFacts } from '../systemd/systemd.ts';
@@ -36,7 +37,7 @@ export async function keepNeeded(units: readonly string[], { files, systemd }: N
   const unwanted = units.filter(unit => !wants.includes(unit));
   const write = (unit: string): Promise<void> =>
     files.write(`${dropIns}/${unit}.conf`, `# Written by muster for this boot.\n[Unit]\nWants=${unit}\n`);
-  await Promise.allSettled(unwanted.map(write));
+  await settleAll(unwanted.map(write));
   await startStandIn(corosync, systemd);
   try {
     if (unwanted.length > 0) await systemd.reload();

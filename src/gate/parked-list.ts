@@ -3,6 +3,7 @@
  * line is `UNIT ROLE [late] [enabled] [watched] [queued]`, in start order.
  */
 import { clusterDaemons } from '../cluster/units.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { startersOf, type UnitFacts } from '../systemd/systemd.ts';
@@ -53,7 +54,7 @@ export async function pathInThisBoot(name: string, { systemd }: ListPorts): Prom
 }
 
 export async function readParked(ports: ListPorts): Promise<ParkedUnit[]> {
-  const text = await ports.files.read(await pathInThisBoot('parked', ports)).catch(() => undefined);
+  const text = await ports.files.read(await pathInThisBoot('parked', ports)).catch(logError);
   return (text ?? '').split('\n').flatMap(line => {
     const [unit = '', word, ...flags] = line.split(' ');
     const role = roles.find(known => known === word);
@@ -86,7 +87,7 @@ function lineOf({ unit, role, isLate, wasEnabled, isWatched, wasQueued }: Parked
 export async function writeList(units: readonly ParkedUnit[], ports: ListPorts): Promise<void> {
   const path = await pathInThisBoot('parked', ports);
   const writing = units.length > 0 ? ports.files.write(path, units.map(lineOf).join('')) : ports.files.remove(path);
-  await writing.catch(() => undefined);
+  await writing.catch(logError);
 }
 
 /** Saves the list, and has muster-unpark.service request its units at the next start of the cluster. */
@@ -94,7 +95,7 @@ export async function writeParked(units: readonly ParkedUnit[], ports: ListPorts
   const { files } = ports;
   await writeList(units, ports);
   const hasOthers = units.some(({ unit, role }) => role !== 'own' || !clusterDaemons.includes(unit));
-  await (hasOthers ? files.write(unparkMark, '') : files.remove(unparkMark)).catch(() => undefined);
+  await (hasOthers ? files.write(unparkMark, '') : files.remove(unparkMark)).catch(logError);
 }
 
 /** Returns the units of `first`, and then those of `second` that `first` lacks. */

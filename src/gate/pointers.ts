@@ -3,6 +3,7 @@
  * journal.
  */
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { runFolder } from './units.ts';
@@ -28,12 +29,12 @@ export async function pointToMuster(fact: string, units: readonly string[], port
   const toEnd = fact === waitsFact ? 'To keep the cluster down: muster down\n' : '';
   const message = `${fact}.\nTo see why: muster status\n${toEnd}`;
   // An earlier attempt of this boot may have said the same.
-  if ((await ports.files.read(loginMessagePath).catch(() => undefined)) === message) return;
-  await ports.files.write(loginMessagePath, message, 0o644).catch(() => undefined);
+  if ((await ports.files.read(loginMessagePath).catch(logError)) === message) return;
+  await ports.files.write(loginMessagePath, message, 0o644).catch(logError);
 
   const daemons = [corosync, pacemaker, pacemakerRemote].filter(daemon => units.includes(daemon));
   // The command comes first, because `systemctl status` cuts a line at the width of the terminal.
-  if (daemons.length > 0) await logAbout(daemons, `see: muster status (${fact})`, ports).catch(() => undefined);
+  if (daemons.length > 0) await logAbout(daemons, `see: muster status (${fact})`, ports).catch(logError);
 }
 
 /**
@@ -50,5 +51,5 @@ async function logAbout(units: readonly string[], message: string, { files, comm
 
 /** Removes the login message, and never rejects. The lines in the journal stay, as history. */
 export async function removeLoginMessage({ files }: Pick<Ports, 'files'>): Promise<void> {
-  await files.remove(loginMessagePath).catch(() => undefined);
+  await files.remove(loginMessagePath).catch(logError);
 }

@@ -2,6 +2,7 @@
  * Finds out who waits for an early request of the cluster. Parking cancels that request, and a service with
  * `ExecStartPost=systemctl start pacemaker` would fail with it.
  */
+import { settleAll } from '../lib/async.ts';
 import { clusterDaemons } from '../cluster/units.ts';
 import type { Files, Ports } from '../ports.ts';
 import { unitOfProcess } from '../systemd/process-unit.ts';
@@ -28,10 +29,10 @@ export async function isRequestOfPrerequisite(
 async function findRequesters(files: Files): Promise<string[]> {
   const pids = ((await files.list('/proc')) ?? []).filter(name => /^\d+$/.test(name));
   // A process may end while muster reads its files.
-  const results = await Promise.allSettled(
+  const results = await settleAll(
     pids.map(async pid => ((await startsCluster(pid, files)) ? unitOfProcess(pid, files) : undefined)),
   );
-  return results.flatMap(result => (result.status === 'fulfilled' ? (result.value ?? []) : []));
+  return results.filter(unit => unit !== undefined);
 }
 
 /** crm and service run systemctl. pcs may leave that to pcsd. */

@@ -3,6 +3,7 @@
  * has one line: a status word, a counter and the systemd invocation id of muster.service.
  */
 import { timedOut, within } from '../lib/async.ts';
+import { logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { runFolder } from './units.ts';
@@ -35,11 +36,7 @@ const every: Milliseconds = 5000;
  * `signal` aborts.
  */
 export async function giveSignsOfLife(give: GiveSign, { clock, systemd }: Ports, signal: AbortSignal): Promise<void> {
-  const ask = (): Promise<Sign> =>
-    systemd.systemState().then(
-      () => 'alive',
-      () => 'unable',
-    );
+  const ask = (): Promise<Sign> => systemd.systemState().then(() => 'alive', logErrorAndUse<Sign>('unable'));
 
   const giveUnlessOver = (sign: Sign) => {
     signal.throwIfAborted();

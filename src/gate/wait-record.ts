@@ -2,6 +2,7 @@
  * Records since when the boot waits, for later attempts of muster.service. The one line is `JOB SINCE`. While the gate
  * has that job, units/muster-fallback lets a request for the cluster through.
  */
+import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { pathInThisBoot } from './parked-list.ts';
@@ -15,7 +16,7 @@ export interface WaitRecord {
 type RecordPorts = Pick<Ports, 'files' | 'systemd'>;
 
 export async function readWaitRecord(ports: RecordPorts): Promise<WaitRecord | undefined> {
-  const text = await ports.files.read(await pathInThisBoot('boot-waits', ports)).catch(() => undefined);
+  const text = await ports.files.read(await pathInThisBoot('boot-waits', ports)).catch(logError);
   const [, gateJob, since] = /^(\d+) (\d+)$/m.exec(text ?? '') ?? [];
   return gateJob === undefined ? undefined : { gateJob: Number(gateJob), since: Number(since) };
 }
@@ -23,8 +24,5 @@ export async function readWaitRecord(ports: RecordPorts): Promise<WaitRecord | u
 /** Returns false if the record could not be written. */
 export async function writeWaitRecord({ gateJob, since }: WaitRecord, ports: RecordPorts): Promise<boolean> {
   const writing = ports.files.write(await pathInThisBoot('boot-waits', ports), `${gateJob} ${Math.round(since)}\n`);
-  return writing.then(
-    () => true,
-    () => false,
-  );
+  return writing.then(() => true, logErrorAndUse(false));
 }

@@ -3,7 +3,7 @@
  * of the cluster makes systemd drop these jobs or run them too early.
  */
 import { clusterDaemons, sbds } from '../cluster/units.ts';
-import { within } from '../lib/async.ts';
+import { settleAll, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { unitsBeyondTheBoot, type JobGraph, type QueuedUnit } from './behind-the-gate.ts';
@@ -121,7 +121,7 @@ export class WaitingUnits {
 
     const starting = (await statesOf(first)).filter(({ job }) => job !== undefined);
     const ends = starting.map(async ({ name }) => (await systemd.follow(name)).ended);
-    await within(Promise.allSettled(ends), catchUpLimit, clock, signal);
+    await within(settleAll(ends), catchUpLimit, clock, signal);
   }
 
   #remember(units: readonly ParkedUnit[]): void {

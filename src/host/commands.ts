@@ -6,10 +6,12 @@ import { userInfo } from 'node:os';
 import type { Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import { timedOut, within } from '../lib/async.ts';
+import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { searchPath, type CommandOptions, type CommandResult, type Commands } from '../ports.ts';
 import { isInSandbox } from './boot-unit.ts';
 import { longestTimer, systemClock } from './clock.ts';
+import { withDebugLog } from './logged-commands.ts';
 import { throughShell, withStartProblem } from './through-shell.ts';
 
 const defaultMaxOutput = 1024 * 1024;
@@ -31,7 +33,7 @@ const environment = () => ({
   HOME: userInfo().homedir,
 });
 
-export const hostCommands: Commands = {
+export const hostCommands: Commands = withDebugLog({
   async run(argv, options) {
     if (options.outside !== true) return runHere(argv, options);
     // At boot, systemd-run runs the program outside the sandbox of muster.service, and from a terminal muster runs it
@@ -41,14 +43,14 @@ export const hostCommands: Commands = {
   },
 
   async follow(argv, line, signal) {
-    const notRun = (): CommandResult => ({ ...empty, spawnError: 'ABORTED' });
-    const end = await runHere(argv, { timeout: Infinity, signal, maxOutput: 4096 }, line).catch(notRun);
+    const notRun: CommandResult = { ...empty, spawnError: 'ABORTED' };
+    const end = await runHere(argv, { timeout: Infinity, signal, maxOutput: 4096 }, line).catch(logErrorAndUse(notRun));
     if (signal.aborted) return 'aborted';
     if (end.spawnError !== undefined) return `could not be started (${end.spawnError})`;
     const how = end.signal === undefined ? `exit ${end.exitCode ?? '?'}` : `killed by ${end.signal}`;
     return lastLine(end.stderr) === '' ? how : `${how}: ${lastLine(end.stderr)}`;
   },
-};
+});
 
 async function runHere(argv: readonly string[], options: CommandOptions, line?: TextListener): Promise<CommandResult> {
   const { timeout, signal, maxOutput = defaultMaxOutput } = options;
@@ -163,7 +165,7 @@ async function runOutside(argv: readonly string[], options: CommandOptions): Pro
   const kill = (): void => {
     const limits = { timeout: patienceForSystemd, signal: new AbortController().signal };
     // On abort, muster has systemd kill the program's transient unit, and does not wait for the result.
-    runHere(['systemctl', 'kill', '--signal=KILL', unit], limits).catch(() => undefined);
+    hostCommands.run(['systemctl', 'kill', '--signal=KILL', unit], limits).catch(logError);
   };
   signal.addEventListener('abort', kill, { once: true });
 

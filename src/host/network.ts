@@ -8,6 +8,7 @@ import type { ClientRequest } from 'node:http';
 import { connect, isIP, type NetConnectOpts, type Socket } from 'node:net';
 import type * as Tls from 'node:tls';
 import { ignoreAbort, untilAborted } from '../lib/async.ts';
+import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isBlind } from '../lib/reason-code.ts';
 import { messageOf } from '../lib/text.ts';
@@ -203,7 +204,7 @@ export async function lookUp(name: string, family: 0 | 4 | 6, signal: AbortSigna
 
   const call = running.get(key) ?? askSystem(key, name, family);
   running.set(key, call);
-  return late && age < limit ? late.answer : untilAborted(call, signal).catch(() => silentServer);
+  return late && age < limit ? late.answer : untilAborted(call, signal).catch(logErrorAndUse(silentServer));
 }
 
 async function askSystem(key: string, name: string, family: number): Promise<NameAnswer> {
@@ -313,8 +314,9 @@ export function systemAuthorities(tls: typeof Tls): string[] {
   for (const path of [process.env['SSL_CERT_FILE'], ...bundles]) {
     try {
       if (path !== undefined) return [readFileSync(path, 'utf8')];
-    } catch {
+    } catch (error) {
       // This distribution keeps its CA certificates elsewhere, so the loop tries the next path.
+      logError(error);
     }
   }
   return [];

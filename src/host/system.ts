@@ -2,7 +2,7 @@
  * Gives muster access to the real machine: clock, files, network, programs, host name and boot id. It also provides the
  * lock against a second muster, signal handling, /dev/console and sd_notify.
  */
-import { spawn } from 'node:child_process';
+import { spawn, type SpawnOptions } from 'node:child_process';
 import { once } from 'node:events';
 import {
   chmodSync,
@@ -24,6 +24,7 @@ import { dirname, resolve } from 'node:path';
 import { isSea } from 'node:sea';
 import { lifePath, signLine, type Sign } from '../gate/signs-of-life.ts';
 import type { Stop } from '../engine/context.ts';
+import { logError } from '../lib/debug-log.ts';
 import { printable } from '../lib/terminal-text.ts';
 import { searchPath, type Program } from '../ports.ts';
 import type { Patience } from '../systemd/systemd.ts';
@@ -31,6 +32,7 @@ import { isBootUnit } from './boot-unit.ts';
 import { systemClock } from './clock.ts';
 import { hostCommands } from './commands.ts';
 import { hostFiles } from './files.ts';
+import { logProgram } from './logged-commands.ts';
 import { hostNetwork } from './network.ts';
 
 /**
@@ -94,7 +96,7 @@ async function tellConsole(line: string): Promise<void> {
   // O_NONBLOCK keeps a serial console without a reader from blocking the write. O_NOCTTY keeps /dev/console from
   // becoming muster's controlling terminal.
   const flag = constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY;
-  await writeFile('/dev/console', `${printable(line)}\r\n`, { flag }).catch(() => undefined);
+  await writeFile('/dev/console', `${printable(line)}\r\n`, { flag }).catch(logError);
 }
 
 let signs = 0;
@@ -108,8 +110,9 @@ function giveSign(sign: Sign, invocationId = process.env['INVOCATION_ID'] ?? '')
   try {
     writeFileSync(unfinished, signLine(sign, ++signs, invocationId));
     renameSync(unfinished, lifePath);
-  } catch {
+  } catch (error) {
     // If the heartbeat file cannot be written, muster counts as dead, and systemd starts the cluster without it.
+    logError(error);
   }
 }
 
@@ -134,9 +137,8 @@ export function notifier(environment: NodeJS.ProcessEnv, program = 'systemd-noti
   // muster runs systemd-notify, because Node cannot open a Unix datagram socket and systemd 252 has no OpenFile= to
   // pass one. No message is lost: from version 246 on systemd-notify waits until systemd has identified the sender,
   // and before that CAP_SYS_ADMIN lets it send in muster's name.
-  const notify = async (assignments: readonly string[]) => once(spawn(program, assignments, options), 'exit');
   return async assignments => {
-    await notify(assignments).catch(() => undefined);
+    await exitCodeOf(program, assignments, options).catch(logError);
   };
 }
 
@@ -202,8 +204,9 @@ function protectEarlierLocks(folder: string): void {
   for (const path of [`${folder}/lock`, `${folder}/install.lock`]) {
     try {
       if (lstatSync(path).isFile()) chmodSync(path, lockMode);
-    } catch {
+    } catch (error) {
       // A missing file needs no protection, and a mode that cannot be changed must not keep the node down.
+      logError(error);
     }
   }
 }
@@ -211,12 +214,21 @@ function protectEarlierLocks(folder: string): void {
 /** Runs `flock -n 3`, which exits with 0 if it took the lock, and with 1 if another process holds it. */
 async function tryLock(descriptor: number, path: string): Promise<boolean> {
   const env = { PATH: searchPath.join(':') };
-  const flock = spawn('flock', ['-n', '3'], { cwd: '/', env, stdio: ['ignore', 'ignore', 'ignore', descriptor] });
-  const [code] = (await once(flock, 'exit').catch((cause: unknown) => {
+  const flock = exitCodeOf('flock', ['-n', '3'], { cwd: '/', env, stdio: ['ignore', 'ignore', 'ignore', descriptor] });
+  const code = await flock.catch((cause: unknown) => {
     throw new Error(`the lock ${path} cannot be tried: the program flock (util-linux) could not be run`, { cause });
-  })) as [number | null];
+  });
   if (code === 0 || code === 1) return code === 0;
   throw new Error(`the lock ${path} cannot be tried: flock ended with ${code ?? 'a signal'}`);
+}
+
+/** Runs a program without execa, which takes too long to load. Resolves with null if a signal has ended it. */
+function exitCodeOf(program: string, args: readonly string[], options: SpawnOptions): Promise<number | null> {
+  const run = async (): Promise<number | null> => {
+    const [code] = (await once(spawn(program, args, options), 'exit')) as [number | null];
+    return code;
+  };
+  return logProgram([program], run, code => (code === null ? 'killed' : `exit ${code}`));
 }
 
 /** Writes who holds the lock. If that fails, for example on a full /run, the lock still works. */
@@ -224,7 +236,8 @@ function note(descriptor: number, holder: string): void {
   try {
     ftruncateSync(descriptor);
     writeSync(descriptor, holder);
-  } catch {
+  } catch (error) {
     // A failed write to the lock file is harmless. Other processes still find it locked, but cannot see who holds it.
+    logError(error);
   }
 }

@@ -1,6 +1,7 @@
 import { closeSync, constants, fstatSync, openSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isatty } from 'node:tty';
+import { logError } from '../lib/debug-log.ts';
 import { codeOf } from './error-code.ts';
 
 /**
@@ -61,9 +62,10 @@ function openAgain(descriptor: number): number | undefined {
     const opened = openSync(`/proc/self/fd/${descriptor}`, O_WRONLY | O_NONBLOCK | O_NOCTTY);
     if (isatty(opened) || fstatSync(opened).isFIFO()) return opened;
     closeSync(opened);
-  } catch {
+  } catch (error) {
     // After `su`, the terminal belongs to another user and cannot be reopened, so muster gets no non-blocking
     // descriptor for it.
+    logError(error);
   }
   return undefined;
 }

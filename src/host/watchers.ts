@@ -3,6 +3,7 @@ import { watch as watchFolder, type FSWatcher } from 'node:fs';
 import { lstat, readlink, stat, statfs } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { ignoreAbort, oneAtATime } from '../lib/async.ts';
+import { logErrorAndUse } from '../lib/debug-log.ts';
 import type { Files, Ports } from '../ports.ts';
 import { isInSandbox } from './boot-unit.ts';
 import { systemClock } from './clock.ts';
@@ -77,7 +78,7 @@ export function createPathWatcher(mounts: MountWatcher, pollInterval = 2000): Fi
       // mounted over needs a new watch.
       const key = `${dev}:${ino}:${folder}:${name}`;
       way.keys.add(key);
-      const { type } = await statfs(folder).catch(() => ({ type: 0 }));
+      const { type } = await statfs(folder).catch(logErrorAndUse({ type: 0 }));
       const isSilent = silentTypes.has(type >>> 0);
       way.isSilent ||= isSilent;
       if (isSilent || isAborted() || watchers.has(key)) return;

@@ -5,6 +5,7 @@
 import type * as z from 'zod/mini';
 import { forThisNode } from '../cluster/remedies.ts';
 import { ignoreAbort, oneAtATime, untilAborted, type OneAtATime } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { ReasonCode } from '../lib/reason-code.ts';
 import { messageOf } from '../lib/text.ts';
@@ -312,7 +313,7 @@ async function boundedCheck(poll: Poll, ports: Ports, signal: AbortSignal): Prom
     return seen.hint === undefined ? seen : { ...seen, hint: await forThisNode(seen.hint, ports.files) };
   } finally {
     finished.abort();
-    limit.catch(() => undefined);
+    limit.catch(logError);
   }
 }
 

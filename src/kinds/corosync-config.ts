@@ -11,6 +11,7 @@
 import * as z from 'zod/mini';
 import { bindNetworks, clusterNodes, corosyncConfPath, usualConf } from '../cluster/corosync-conf.ts';
 import { corosync } from '../cluster/units.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
 import { clauses } from '../lib/text.ts';
@@ -89,7 +90,7 @@ function createCheck({ mayStayUnproved }: Settings, ports: Ports): (signal: Abor
       mayPassUnproved && unprovedSince !== undefined && ports.clock.now() - unprovedSince > limit - 500;
 
     const path = await corosyncConfPath(ports.files);
-    const text = (await ports.files.read(path).catch(() => undefined)) ?? '';
+    const text = (await ports.files.read(path).catch(logError)) ?? '';
 
     // muster reads the network interfaces while `corosync -t` runs, because that command is the slowest step.
     const [{ isUnproved, missingFolder, mayLackRing, ...tested }, reading] = await Promise.all([
@@ -126,7 +127,7 @@ function withMissingCarrier(seen: Observation, missingCarrier: string | undefine
  * failed to start in this boot. After such a failure, `corosync -t` must really pass.
  */
 async function startOf({ systemd }: Ports): Promise<{ readonly limit: Milliseconds; readonly hasFailed: boolean }> {
-  const known = await Promise.all([systemd.unit(corosync), systemd.settings(corosync)]).catch(() => undefined);
+  const known = await Promise.all([systemd.unit(corosync), systemd.settings(corosync)]).catch(logError);
   if (known === undefined) return { limit: usualLimit, hasFailed: false };
 
   const [unit, settings] = known;

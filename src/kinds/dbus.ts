@@ -4,6 +4,7 @@
  */
 import * as z from 'zod/mini';
 import { untilAborted } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
 import { byLastBoot, unitFolder } from '../outlook/outlook.ts';
@@ -107,7 +108,7 @@ const folders = [
  */
 async function activatedUnit(name: string, files: Ports['files']): Promise<string | undefined> {
   for (const folder of folders) {
-    const text = await files.read(`${folder}/${name}.service`).catch(() => undefined);
+    const text = await files.read(`${folder}/${name}.service`).catch(logError);
     if (text !== undefined) return /^SystemdService[ \t]*=[ \t]*(\S+)[ \t]*$/m.exec(text)?.[1];
   }
   return undefined;

@@ -6,6 +6,7 @@ import * as z from 'zod/mini';
 import { nameByUdev } from '../cluster/fstab.ts';
 import { iscsiSessions } from '../cluster/iscsi.ts';
 import { untilAborted } from '../lib/async.ts';
+import { logErrorAndUse } from '../lib/debug-log.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
 import { deviceOutlook } from '../outlook/devices.ts';
@@ -76,7 +77,7 @@ export const device = eventKind({
 });
 
 async function hintOfMissing(files: Ports['files']): Promise<string> {
-  const sessions = await iscsiSessions(files).catch(() => []);
+  const sessions = await iscsiSessions(files).catch(logErrorAndUse([]));
   if (!sessions.some(({ isLoggedIn }) => isLoggedIn)) return noDisk;
   return `${noDisk}; to find a LUN that was mapped after the login: iscsiadm -m session --rescan`;
 }

@@ -3,6 +3,7 @@
  * messages never show the URL's user, password or query, a header, or the response body.
  */
 import * as z from 'zod/mini';
+import { logError } from '../lib/debug-log.ts';
 import type { CertificateProblem, HttpAnswer, HttpFailure, Ports } from '../ports.ts';
 import { simplifyPath } from '../systemd/unit-name.ts';
 import { concealed, realOf } from './concealed.ts';
@@ -127,7 +128,8 @@ function problemOf(text: string): string | undefined {
     // muster must percent-decode user and password to send them, so this call throws early on a stray `%`.
     decodeURIComponent(`${parsed.username}:${parsed.password}`);
     return undefined;
-  } catch {
+  } catch (error) {
+    logError(error);
     return 'has a `%` in its user or password that begins no code: write `%25` for the sign itself';
   }
 }

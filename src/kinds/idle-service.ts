@@ -2,6 +2,7 @@
  * Judges a service that is inactive although nothing is wrong with it. A socket starts such a service on demand, and
  * its first client is often the cluster itself.
  */
+import { logError } from '../lib/debug-log.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Files, Ports } from '../ports.ts';
 import {
@@ -70,10 +71,10 @@ const stopRecord = ({ id }: UnitFacts): string => `/run/muster/stopped/${id}`;
 /** Without the record only this run knows of the stop, so a full /run does no harm. */
 async function recordStop(service: UnitFacts, files: Files): Promise<void> {
   if (service.inactiveEnterAt === 0) return;
-  await Promise.allSettled([files.write(stopRecord(service), `${service.inactiveEnterAt}\n`)]);
+  await files.write(stopRecord(service), `${service.inactiveEnterAt}\n`).catch(logError);
 }
 
 async function isStopRecorded(service: UnitFacts, files: Files): Promise<boolean> {
-  const [record] = await Promise.allSettled([files.read(stopRecord(service))]);
-  return record.status === 'fulfilled' && record.value === `${service.inactiveEnterAt}\n`;
+  const record = await files.read(stopRecord(service)).catch(logError);
+  return record === `${service.inactiveEnterAt}\n`;
 }

@@ -2,6 +2,7 @@
 import * as z from 'zod/mini';
 import { installHints } from '../cluster/remedies.ts';
 import { ignoreAbort, untilAborted } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import { canonicalAddress, networkAddress } from '../lib/ip-address.ts';
 import type { Commands, Ports } from '../ports.ts';
 import type { RunningNode } from '../outlook/outlook.ts';
@@ -191,7 +192,8 @@ export async function askIp<Row>(
   try {
     const rows = z.array(row).safeParse(JSON.parse(result.stdout.trim() || '[]'));
     return rows.data ?? { problem: `\`ip -json ${name}\` answered in an unknown format` };
-  } catch {
+  } catch (error) {
+    logError(error);
     return { problem: `\`ip -json ${name}\` did not answer with JSON`, hint: 'install iproute2 5.0 or newer' };
   }
 }

@@ -8,6 +8,7 @@
 import * as z from 'zod/mini';
 import { automaticTargets, iscsiSessions, loginUnits, recordFolders, type IscsiSession } from '../cluster/iscsi.ts';
 import { within } from '../lib/async.ts';
+import { logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { CommandResult, Ports } from '../ports.ts';
 import { recordsOf, toLogInAtBoot } from '../outlook/devices.ts';
@@ -131,7 +132,7 @@ class Initiator {
    * muster's logins in progress and end at once, so the units after it would start too early.
    */
   async #isLoginOfBootQueued(): Promise<boolean> {
-    const states = await this.#ports.systemd.list(loginUnits).catch(() => []);
+    const states = await this.#ports.systemd.list(loginUnits).catch(logErrorAndUse([]));
     return states.some(({ job, activeState }) => job?.type === 'start' && activeState === 'inactive');
   }
 
@@ -148,7 +149,7 @@ class Initiator {
    */
   async #logins(): Promise<string[][]> {
     const wanted = this.#wanted;
-    const automatic = await automaticTargets(this.#ports.files).catch(() => []);
+    const automatic = await automaticTargets(this.#ports.files).catch(logErrorAndUse([]));
     const targets = automatic.filter(({ name }) => wanted === anyTarget || isSame(name, wanted));
     if (wanted !== anyTarget && targets.length === 0) return [['--targetname', wanted, '--login']];
     const modes = targets.some(({ hasOnboot }) => hasOnboot) ? ['automatic', 'onboot'] : ['automatic'];
@@ -157,7 +158,7 @@ class Initiator {
 
   /** Scans the working sessions, because Linux does not notice a LUN that the array maps after the login. */
   async #scan(): Promise<void> {
-    const sessions = await sessionsTo(this.#wanted, this.#ports).catch(() => []);
+    const sessions = await sessionsTo(this.#wanted, this.#ports).catch(logErrorAndUse([]));
     const working = sessions.filter(({ isLoggedIn }) => isLoggedIn);
     if (working.length === 0) return;
     // One `iscsiadm --rescan` for all sessions is cheaper, but may hang at a session whose path is dead. If there is

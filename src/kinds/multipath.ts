@@ -3,6 +3,7 @@
  * hangs or fails.
  */
 import { basename } from 'node:path';
+import { logError } from '../lib/debug-log.ts';
 import type { Ports } from '../ports.ts';
 
 type MapPorts = Pick<Ports, 'files' | 'commands'>;
@@ -40,8 +41,9 @@ export async function multipathMapOf(path: string, ports: MapPorts): Promise<Mul
 
       device = below.length === 1 ? (below[0] ?? '') : '';
     }
-  } catch {
+  } catch (error) {
     // The device disappeared while muster read /sys. The error is ignored, because the removal triggers another check.
+    logError(error);
   }
 
   return undefined;

@@ -7,6 +7,7 @@ import * as z from 'zod/mini';
 import { readCib } from '../cluster/cib.ts';
 import { clusterNodes, nodeNamed, readCorosyncConf, usualConf, type ClusterNode } from '../cluster/corosync-conf.ts';
 import { getCorosyncConf, installHints } from '../cluster/remedies.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
 import { noted } from '../lib/schema.ts';
@@ -68,7 +69,7 @@ async function readNodes({ files }: Ports): Promise<readonly ClusterNode[] | Obs
   if (nodes.length > 0) return nodes;
   // With multicast, corosync.conf of corosync 2 lists no nodes, so muster takes their names from pacemaker's
   // configuration (CIB).
-  const seen = (await readCib(files).catch(() => undefined))?.nodes ?? [];
+  const seen = (await readCib(files).catch(logError))?.nodes ?? [];
   if (seen.length > 0) return seen.map(name => ({ name, names: [name], addresses: [name] }));
   return unmet(`${usualConf} lists no nodes`, 'add a `nodelist`, because the nodes in it are the peers');
 }
@@ -128,7 +129,7 @@ function judgePeers(wanted: number, others: readonly Probe[]): Observation {
 // The `corosync-config` prerequisite also uses the following helpers, which resolve node names and watch corosync.conf.
 
 export async function nodeByHostname(nodes: readonly ClusterNode[], ports: Ports): Promise<ClusterNode | undefined> {
-  const hostname = await ports.files.read('/proc/sys/kernel/hostname').catch(() => undefined);
+  const hostname = await ports.files.read('/proc/sys/kernel/hostname').catch(logError);
   return nodeNamed(hostname?.trim() ?? '', nodes);
 }
 

@@ -5,6 +5,7 @@
 import { bindNetworks, clusterNodes, confSections, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { correctHosts } from '../cluster/remedies.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
 import { joinNames, shortList } from '../lib/text.ts';
@@ -82,8 +83,8 @@ export async function findMissingCarrier(ports: Ports, signal: AbortSignal): Pro
     return describeMissingCarrier(reading.links, await resolveRings(text, ports, asking.signal));
   };
 
-  const [answer] = await Promise.allSettled([within(ask(), diagnosisLimit, ports.clock, signal)]);
-  return answer.status === 'fulfilled' && answer.value !== timedOut ? answer.value : undefined;
+  const answer = await within(ask(), diagnosisLimit, ports.clock, signal).catch(logError);
+  return answer === timedOut ? undefined : answer;
 }
 
 /**

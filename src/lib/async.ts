@@ -1,4 +1,5 @@
 /** Helpers that limit a wait by a time or a signal, and that keep runs of a task from overlapping. */
+import { logError } from './debug-log.ts';
 import type { Milliseconds } from './duration.ts';
 
 export const timedOut: unique symbol = Symbol('timed out');
@@ -14,7 +15,7 @@ export async function within<T>(
   signal: AbortSignal,
 ): Promise<T | typeof timedOut> {
   // After a timeout or abort nobody awaits `promise`, so a later rejection would be unhandled and end the process.
-  promise.catch(() => undefined);
+  promise.catch(logError);
   signal.throwIfAborted();
 
   const timer = new AbortController();
@@ -90,10 +91,16 @@ export function untilAborted<Value>(promise: Promise<Value>, signal: AbortSignal
   });
 }
 
+/** Waits for all promises. One that rejects goes to the debug log, and gives undefined. */
+export function settleAll<Value>(promises: readonly Promise<Value>[]): Promise<(Value | undefined)[]> {
+  return Promise.all(promises.map(promise => promise.catch(logError)));
+}
+
 /** Returns a handler for `catch` that swallows any error once `signal` has aborted, and rethrows it otherwise. */
 export function ignoreAbort(signal: AbortSignal): (error: unknown) => undefined {
   return error => {
     if (!signal.aborted) throw error;
+    if (error !== signal.reason) logError(error);
     return undefined;
   };
 }

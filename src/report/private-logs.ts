@@ -4,6 +4,7 @@
  */
 import { hash } from 'node:crypto';
 import { logLeads, quotableWords } from '../cluster/logs.ts';
+import { logError } from '../lib/debug-log.ts';
 import { redact } from '../lib/redact.ts';
 import type { Files } from '../ports.ts';
 
@@ -49,7 +50,7 @@ export async function writeReports(files: Pick<Files, 'write'>, path: string, do
 
   const open = withoutLogs(whole);
   // On a disk that is nearly full, the report matters more than its log lines.
-  await files.write(privatePathOf(path), `${headOf(open)}${whole}}`, 0o600).catch(() => undefined);
+  await files.write(privatePathOf(path), `${headOf(open)}${whole}}`, 0o600).catch(logError);
   await files.write(path, open);
 }
 
@@ -57,7 +58,7 @@ export async function writeReports(files: Pick<Files, 'write'>, path: string, do
 export async function readReports(files: Pick<Files, 'read'>, path: string): Promise<string | undefined> {
   const open = await files.read(path, Infinity);
   if (open === undefined) return undefined;
-  const copy = await files.read(privatePathOf(path), Infinity).catch(() => undefined);
+  const copy = await files.read(privatePathOf(path), Infinity).catch(logError);
   if (copy === undefined || !copy.endsWith('\n}')) return open;
   const head = headOf(open);
   return copy.startsWith(head) ? copy.slice(head.length, -1) : open;

@@ -5,6 +5,7 @@
 import * as z from 'zod/mini';
 import type { RunEvent } from '../engine/event.ts';
 import { withSteps } from '../lib/advice.ts';
+import { logError } from '../lib/debug-log.ts';
 
 /** The report of one run. All its times count from the start of the run. */
 export type Report = Known<z.infer<typeof reportSchema>>;
@@ -203,7 +204,8 @@ export function renderJson(report: Report): string {
 export function parseJson(json: string): unknown {
   try {
     return JSON.parse(json) as unknown;
-  } catch {
+  } catch (error) {
+    logError(error);
     return undefined;
   }
 }

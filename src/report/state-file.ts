@@ -5,6 +5,7 @@
 import * as z from 'zod/mini';
 import type { EventSink } from '../engine/event.ts';
 import { apply, initialState } from '../engine/state.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { messageOf } from '../lib/text.ts';
 import type { Message } from '../messages/catalogue.ts';
@@ -78,7 +79,7 @@ export function createStateFile({ files, folder, clock, pid, notice }: StateFile
     while (dirty) {
       dirty = false;
       await write();
-      if (!hurry.signal.aborted) await clock.sleep(pause, hurry.signal).catch(() => undefined);
+      if (!hurry.signal.aborted) await clock.sleep(pause, hurry.signal).catch(logError);
     }
     writing = undefined;
   };

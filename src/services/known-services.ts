@@ -1,4 +1,5 @@
 /** Lists the daemons whose readiness muster can check, and holds the check of pcsd. */
+import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import type { Files, Ports } from '../ports.ts';
 import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
 import { corosyncReadiness } from './corosync.ts';
@@ -31,7 +32,7 @@ const timeout = 5000;
  */
 export function pcsdReadiness({ files, network }: Pick<Ports, 'files' | 'network'>): Readiness {
   const look: Readiness['look'] = async signal => {
-    const hasSocket = (await files.type(pcsdSocket).catch(() => undefined)) === 'socket';
+    const hasSocket = (await files.type(pcsdSocket).catch(logError)) === 'socket';
     const target = hasSocket ? { socket: pcsdSocket } : await readEndpoint(files);
     const where = 'socket' in target ? pcsdSocket : `port ${target.tlsPort}`;
     const answer = await network.getLocal(target, '/remote/check_auth', timeout, signal);
@@ -48,7 +49,7 @@ export function pcsdReadiness({ files, network }: Pick<Ports, 'files' | 'network
  * has no unix socket, as before pcs 0.11.
  */
 async function readEndpoint(files: Files): Promise<{ readonly tlsPort: number; readonly host: string }> {
-  const { values } = await daemonSettings('pcsd', files).catch(() => noSettings);
+  const { values } = await daemonSettings('pcsd', files).catch(logErrorAndUse(noSettings));
   const [address = ''] = /^[\da-f.:]+(?=[,\s]|$)/i.exec(values.get('PCSD_BIND_ADDR')?.trim() ?? '') ?? [];
   const [port] = /^\d+/.exec(values.get('PCSD_PORT') ?? '') ?? [];
   return { tlsPort: Number(port ?? defaultPort), host: loopbackOf[address] ?? address };

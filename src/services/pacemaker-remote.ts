@@ -1,5 +1,6 @@
 /** Checks whether pacemaker_remote is ready, by reading the sockets and processes of this node. */
 import { pacemakerRemote } from '../cluster/units.ts';
+import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import type { Files, Ports } from '../ports.ts';
 import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
 import { notReady, type Readiness } from './readiness.ts';
@@ -37,10 +38,7 @@ export function pacemakerRemoteReadiness({ files, systemd }: RemotePorts): Readi
     const listeners = sockets.filter(({ state }) => state === states.listening);
     if (listeners.length === 0) return notReady(`pacemaker_remote does not listen on port ${port} yet`);
 
-    const [own, key] = await Promise.all([
-      ownSockets({ files, systemd }).catch(() => undefined),
-      missingKey(settings, files),
-    ]);
+    const [own, key] = await Promise.all([ownSockets({ files, systemd }).catch(logError), missingKey(settings, files)]);
     if (own !== undefined && !listeners.some(({ inode }) => own.has(inode)))
       return notReady(`another program listens on port ${port}, so pacemaker_remote cannot`);
     if (key !== undefined) {
@@ -78,7 +76,7 @@ interface Sockets {
 }
 
 async function readSockets(files: Files): Promise<Sockets> {
-  const { values: settings } = await daemonSettings('pacemaker', files).catch(() => noSettings);
+  const { values: settings } = await daemonSettings('pacemaker', files).catch(logErrorAndUse(noSettings));
   // Like pacemaker, muster reads the leading digits of PCMK_remote_port and ignores what follows, such as a comment.
   const port = Number.parseInt(settings.get('PCMK_remote_port') ?? '', 10) || defaultPort;
   // Any user can fill these tables with sockets, so a limit could cut off those of pacemaker_remote.
@@ -88,7 +86,7 @@ async function readSockets(files: Files): Promise<Sockets> {
 
 /** Returns the texts of those files that can be read. */
 async function readable(paths: readonly string[], files: Files, limit?: number): Promise<string[]> {
-  const texts = await Promise.all(paths.map(path => files.read(path, limit).catch(() => undefined)));
+  const texts = await Promise.all(paths.map(path => files.read(path, limit).catch(logError)));
   return texts.filter(text => text !== undefined);
 }
 
@@ -114,7 +112,7 @@ async function missingKey(settings: ReadonlyMap<string, string>, files: Files): 
   const named = settings.get('PCMK_authkey_location');
   const places = [...(named === undefined ? [] : [named]), ...usualKeys];
   // If muster may not look at the authkey, it assumes that the file exists, because only root can open its directory.
-  const types = await Promise.all(places.map(path => files.type(path).catch(() => 'file')));
+  const types = await Promise.all(places.map(path => files.type(path).catch(logErrorAndUse('file'))));
   return types.every(type => type === undefined) ? places[0] : undefined;
 }
 

@@ -1,5 +1,6 @@
 /** Checks whether pacemaker is ready, by asking crm_mon about this node. */
 import { askCrmMon, askNodeName, type CrmView } from '../cluster/crm-mon.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { notReady, type ClusterFacts, type Readiness, type ReadinessLook } from './readiness.ts';
@@ -71,7 +72,7 @@ function silenceOf({ files }: Pick<Ports, 'files'>): () => Promise<boolean> {
   let grows = false;
 
   return async () => {
-    const entry = await files.entry('/var/log/pacemaker/pacemaker.log').catch(() => undefined);
+    const entry = await files.entry('/var/log/pacemaker/pacemaker.log').catch(logError);
     const isSilent = entry?.modifiedAt === last;
     grows ||= last !== undefined && !isSilent;
     last = entry?.modifiedAt;

@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod/mini';
 import type { NodeFactsPorts } from '../checks/node-facts.ts';
+import { logError } from '../lib/debug-log.ts';
 import { messageOf } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
 import type { Commands, Files, Program } from '../ports.ts';
@@ -200,7 +201,8 @@ export async function readRecord(files: Files): Promise<InstallRecord | undefine
   if (text === undefined) return undefined;
   try {
     return schema.parse(JSON.parse(text));
-  } catch {
+  } catch (error) {
+    logError(error);
     throw new InstallError('install-record', { file: recordPath });
   }
 }

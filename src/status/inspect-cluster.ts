@@ -2,6 +2,7 @@
 import { askCrmMon } from '../cluster/crm-mon.ts';
 import { overviewOf, type ClusterOverview } from '../cluster/overview.ts';
 import { pacemaker } from '../cluster/units.ts';
+import { logError } from '../lib/debug-log.ts';
 import { whyNotLoaded } from '../systemd/failures.ts';
 import { isUp } from '../systemd/systemd.ts';
 import type { Observer } from './observer.ts';
@@ -23,7 +24,7 @@ export async function inspectCluster(caller: Observer, signal: AbortSignal): Pro
  * cannot distinguish that from a pacemaker that is starting.
  */
 async function explainNoAnswer(caller: Observer, reasonOfCrmMon: string): Promise<string> {
-  const details = await caller.withPortsToLook(({ systemd }) => systemd.unit(pacemaker)).catch(() => undefined);
+  const details = await caller.withPortsToLook(({ systemd }) => systemd.unit(pacemaker)).catch(logError);
   if (!details || isUp(details)) return reasonOfCrmMon;
   return `${pacemaker} ${whyNotLoaded(pacemaker, details)?.fact ?? `is ${details.activeState}`} on this node`;
 }

@@ -8,6 +8,7 @@ import { surroundings } from '../config/load-config.ts';
 import { findCrashLoops } from '../checks/node/crash-loops.ts';
 import { examineRunningNode } from '../checks/run.ts';
 import { enabledButUnlisted } from '../gate/enabled.ts';
+import { logError } from '../lib/debug-log.ts';
 import { formatDuration } from '../lib/duration.ts';
 import type { Obstacle } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
@@ -114,7 +115,7 @@ async function inspectFallback({ systemd, files }: Ports): Promise<Obstacle[]> {
  * without D-Bus, whose absence may be that very reason.
  */
 export async function readFallbackNote(files: Pick<Ports['files'], 'read'>): Promise<Obstacle[]> {
-  const note = (await files.read(fallbackNote).catch(() => undefined))?.trim();
+  const note = (await files.read(fallbackNote).catch(logError))?.trim();
   return note ? fellBack(note) : [];
 }
 

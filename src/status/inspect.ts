@@ -7,6 +7,7 @@ import { summarise } from '../config/diagnostic.ts';
 import { readLastValid } from '../config/last-valid.ts';
 import { defaultFile, type LoadResult } from '../config/load-config.ts';
 import { countCrashes } from '../engine/guard.ts';
+import { logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { NextBoot } from '../outlook/next-boot.ts';
 import { readLastRun } from '../report/history.ts';
@@ -132,13 +133,13 @@ async function readRun(caller: Observer): Promise<Pick<StatusView, 'report' | 'r
   if (live) return { ...live, isUnseen: false };
 
   const report = await readLastRun(caller.history);
-  const [reading] = await Promise.allSettled([caller.host.files.read(statePath(caller), Infinity)]);
-  return { report, running: undefined, writtenAtMs: undefined, isUnseen: reading.status === 'rejected' };
+  const isUnseen = await caller.host.files.read(statePath(caller), Infinity).then(() => false, logErrorAndUse(true));
+  return { report, running: undefined, writtenAtMs: undefined, isUnseen };
 }
 
 async function fileViewOf(caller: Observer, { diagnostics }: LoadResult): Promise<FileView> {
   if (!diagnostics) return { is: 'valid' };
   const path = caller.givenFile ?? defaultFile;
-  const isMissing = (await caller.host.files.type(path).catch(() => 'unreadable')) === undefined;
+  const isMissing = (await caller.host.files.type(path).catch(logErrorAndUse('unreadable'))) === undefined;
   return isMissing ? { is: 'missing', path } : { is: 'invalid', problem: summarise(diagnostics) };
 }

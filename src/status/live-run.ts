@@ -2,6 +2,7 @@
  * Reads /run/muster/state.json, in which `muster up` publishes the latest run of this boot for commands such as `muster
  * status`.
  */
+import { logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { messageOf } from '../lib/text.ts';
 import { readReports } from '../report/private-logs.ts';
@@ -38,7 +39,7 @@ export async function readLiveRun(caller: Observer): Promise<LiveRun | undefined
   if (!state) return undefined;
 
   const { report, pid, writtenAtMs } = state;
-  const command = report.outcome === null ? await files.read(`/proc/${pid}/cmdline`).catch(() => '') : '';
+  const command = report.outcome === null ? await files.read(`/proc/${pid}/cmdline`).catch(logErrorAndUse('')) : '';
   const sinceWritten = Math.max(0, clock.now() - writtenAtMs);
   return { report, running: command?.includes('muster') ? { pid, sinceWritten } : undefined, writtenAtMs };
 }

@@ -1,6 +1,7 @@
 /** Tells a node whose cluster somebody has stopped from one on which it has failed. In doubt it has failed. */
 import { clusterDaemons, lastOfTheCluster } from '../cluster/units.ts';
 import { guardUnit, isMarkedAsRunning } from '../engine/guard.ts';
+import { logErrorAndUse } from '../lib/debug-log.ts';
 import type { Ports } from '../ports.ts';
 import { endedWell } from '../report/phrases/outcome.ts';
 import { isUp, type UnitDetails } from '../systemd/systemd.ts';
@@ -63,5 +64,5 @@ async function hasLostDependency(units: readonly UnitDetails[], { systemd }: Pic
 async function hasGuardSeenCrash({ systemd, files }: Pick<Ports, 'systemd' | 'files'>): Promise<boolean> {
   const { activeState, unitFileState } = await systemd.unit(guardUnit);
   if (activeState !== 'inactive' || unitFileState !== 'enabled') return false;
-  return isMarkedAsRunning(files).catch(() => false);
+  return isMarkedAsRunning(files).catch(logErrorAndUse(false));
 }

@@ -7,6 +7,7 @@ import { heldByDisable } from '../engine/gate.ts';
 import { guardUnit } from '../engine/guard.ts';
 import { isFull } from '../checks/node/space.ts';
 import { conditionOf } from '../kinds/spec.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { dateOf } from '../lib/iso-time.ts';
 import { missedPrerequisites } from '../report/phrases/outcome.ts';
@@ -23,7 +24,7 @@ const patience: Milliseconds = 3000;
  */
 export async function recheck(report: Report, config: Config, inspection: Inspection): Promise<Recheck[]> {
   const attempt = (perform: (bounded: Inspection) => Promise<Recheck | undefined>) =>
-    inTime({ ...inspection, patience }, perform).catch(() => undefined);
+    inTime({ ...inspection, patience }, perform).catch(logError);
 
   const checks = missedPrerequisites(report).map(async missed => {
     const seen = await attempt(bounded => recheckPrerequisite(missed, config, bounded));

@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs';
 import type { Duplex } from 'node:stream';
 import { Message, MessageType, sessionBus } from 'dbus-next';
+import { startDebugTimer } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { messageOf } from '../lib/text.ts';
 import { SystemdError, type Patience, type Refusal } from './systemd.ts';
@@ -39,6 +40,7 @@ export interface SendOptions {
 interface Pending extends SendOptions {
   readonly call: BusCall;
   readonly settle: (end: CallEnd) => void;
+  readonly logEnd: (result: string) => void;
   readonly expiry: NodeJS.Timeout;
   resend?: NodeJS.Timeout;
 }
@@ -112,7 +114,8 @@ export abstract class BusConnection {
   submit(call: BusCall, options: SendOptions, settle: (end: CallEnd) => void): void {
     const timeout = this.#patience[this.#everAnswered ? 'later' : 'first'] * (options.isCostly ? 4 : 1);
     const expiry = setTimeout(() => this.#expire(pending, timeout), timeout);
-    const pending: Pending = { ...options, call, settle, expiry };
+    const logEnd = startDebugTimer(() => describeCall(call));
+    const pending: Pending = { ...options, call, settle, logEnd, expiry };
     this.#pending.add(pending);
 
     if (this.#closed) this.#abandon(pending, 'closed');
@@ -249,8 +252,15 @@ export abstract class BusConnection {
   #finish(pending: Pending, end: CallEnd): void {
     clearTimeout(pending.expiry);
     clearTimeout(pending.resend);
-    if (this.#pending.delete(pending)) pending.settle(end);
+    if (!this.#pending.delete(pending)) return;
+    pending.logEnd(end.kind === 'error' ? `refused (${end.refused.error})` : end.kind);
+    pending.settle(end);
   }
+}
+
+/** The debug log gets no reply, because the properties of a unit may hold passwords. */
+function describeCall({ member, path, body }: BusCall): string {
+  return `D-Bus ${member}(${body.flat().map(String).join(', ')}) at ${path}`;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { logError } from '../lib/debug-log.ts';
 import type { CallEnd } from './dbus-connection.ts';
 import { getProperty, interfaces, managerPath, signalsOf, toManager, type ManagerClient } from './manager.ts';
 import { decodeDetails, decodeJob, time, type Properties } from './properties.ts';
@@ -115,7 +116,7 @@ export class Jobs {
     const requestedAt = Number(process.hrtime.bigint() / 1_000_000n);
     const tracked: Tracked = { unit, path: unitPath(unit), requestedAt, ended: Promise.withResolvers(), changes: {} };
     // Prevents an unhandled rejection, because `close` rejects the promise for the job's end even if nobody awaits it.
-    tracked.ended.promise.catch(() => undefined);
+    tracked.ended.promise.catch(logError);
     this.#tracked.add(tracked);
 
     try {

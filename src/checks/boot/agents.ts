@@ -1,5 +1,6 @@
 /** Checks whether this node could run its resources after a reboot, when Pacemaker probes each of them again. */
 import { cibPath, type Resource } from '../../cluster/cib.ts';
+import { logErrorAndUse } from '../../lib/debug-log.ts';
 import { shellQuote } from '../../lib/shell.ts';
 import { askOwner } from '../../outlook/owners.ts';
 import { clusterProvides } from '../cluster-provides.ts';
@@ -37,7 +38,10 @@ async function resourcesForThisNode(node: BootNode): Promise<Resource[]> {
 
 /** Returns the needed units without those of resources that belong elsewhere. */
 export async function unitsForThisNode(node: BootNode): Promise<NeededUnit[]> {
-  const [units, resources] = await Promise.all([neededUnits(node), resourcesForThisNode(node).catch(() => [])]);
+  const [units, resources] = await Promise.all([
+    neededUnits(node),
+    resourcesForThisNode(node).catch(logErrorAndUse([])),
+  ]);
   return units.filter(({ resource }) => resource === undefined || resources.some(({ id }) => id === resource));
 }
 

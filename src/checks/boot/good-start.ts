@@ -6,6 +6,7 @@ import { hash } from 'node:crypto';
 import * as z from 'zod/mini';
 import { corosync, lastOfTheCluster } from '../../cluster/units.ts';
 import type { Config } from '../../config/config.ts';
+import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { joinNames, mostNamed } from '../../lib/text.ts';
 import { wallTimeOf } from '../../outlook/changes.ts';
@@ -31,7 +32,7 @@ type Node = NodeFacts & Pick<BootNode, 'ports'>;
 
 /** Does nothing while the cluster is down. Never rejects, because a missing note only makes a verdict `unknown`. */
 export function noteGoodStart(config: Config, ports: Ports): Promise<void> {
-  return writeNote({ ...look(config, ports), ports }).catch(() => undefined);
+  return writeNote({ ...look(config, ports), ports }).catch(logError);
 }
 
 async function writeNote(node: Node): Promise<void> {
@@ -66,7 +67,7 @@ async function provenStates(earlier: Note | undefined, bootId: string, node: Nod
 
 function readNote(node: Node): Promise<Note | undefined> {
   const read = async () => noteSchema.parse(JSON.parse((await node.saved.read(goodStartPath)) ?? ''));
-  return node.once('good start', () => read().catch(() => undefined));
+  return node.once('good start', () => read().catch(logError));
 }
 
 export async function checkChanges(node: BootNode): Promise<Result[]> {

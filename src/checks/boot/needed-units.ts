@@ -1,5 +1,6 @@
 /** Reads from the disk the units that the next boot needs: the services, what they require, prerequisites and resources. */
 import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
+import { logError } from '../../lib/debug-log.ts';
 import { isUnitName } from '../../systemd/unit-name.ts';
 import { dropInsIn, foldersOf, pathsIn, readSections, valuesOf, type Section } from '../../systemd/unit-text.ts';
 import { clusterProvides } from '../cluster-provides.ts';
@@ -43,7 +44,7 @@ async function needsOf(node: NodeFacts): Promise<(readonly [unit: string, Need])
   const awaited = prerequisiteUnits(node.config).filter(
     one => vital.has(one.prerequisite) && !one.alternative && one.state !== 'inactive',
   );
-  const provided = clusterProvides(await node.cib().catch(() => undefined)).filter(({ by }) =>
+  const provided = clusterProvides(await node.cib().catch(logError)).filter(({ by }) =>
     by.agent.startsWith('systemd:'),
   );
   return [

@@ -6,7 +6,7 @@ import { behindTheGate } from '../../config/behind-the-gate.ts';
 import type { Config, Prerequisite } from '../../config/config.ts';
 import type { PartSpec } from '../../kinds/condition.ts';
 import { conditionOf, kindOf, leavesOf, partsOf, type ConditionSpec } from '../../kinds/spec.ts';
-import { timedOut, within } from '../../lib/async.ts';
+import { settleAll, timedOut, within } from '../../lib/async.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { shellQuote } from '../../lib/shell.ts';
 import { messageOf } from '../../lib/text.ts';
@@ -45,7 +45,7 @@ export function checkCommands(node: BootNode): Promise<Result[]> {
   return collect(vitalPrerequisites(node.config).filter(hasCommand), async one => {
     // This makes each program an input of the check.
     const paths = programsOf(one).filter(program => program.startsWith('/'));
-    await Promise.allSettled(paths.map(path => node.files.entry(path)));
+    await settleAll(paths.map(path => node.files.entry(path)));
     return predict(one, node);
   });
 }

@@ -5,6 +5,7 @@ import { corosync } from '../../cluster/units.ts';
 import { checkCarrier } from '../../kinds/links.ts';
 import { probe } from '../../kinds/peers.ts';
 import { findMissingCarrier } from '../../kinds/ring-addresses.ts';
+import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isLoopback } from '../../lib/ip-address.ts';
 import { shellQuote } from '../../lib/shell.ts';
@@ -76,7 +77,7 @@ export async function missingPeers(
     const isHealthy = isCalm && isComplete;
     const view = isHealthy ? last : await askView();
     const nodeCheck = isComplete ? onSampleFile(votes, view, ports) : droppedByDevice(ports, signal);
-    const ofNode = await nodeCheck.catch(() => undefined);
+    const ofNode = await nodeCheck.catch(logError);
     const ofPeers = isHealthy ? undefined : await searchPeers({ votes, view }, ports, signal);
 
     const found = [ofNode, ofPeers].filter(one => one !== undefined);
@@ -97,7 +98,7 @@ async function searchPeers(
   if (votes.isQuorateNow && !(await mayBeSplit(seen, ports, signal))) return view && fencingPending(view);
 
   const waits = !votes.isQuorateNow && (await waitsForAll(ports, signal));
-  const known = { ...seen, waits, conf: (await readCorosyncConf(ports.files).catch(() => undefined)) ?? '' };
+  const known = { ...seen, waits, conf: (await readCorosyncConf(ports.files).catch(logError)) ?? '' };
   const [peers, missingCarrier] = await Promise.all([
     askPeers(known, ports, signal),
     findMissingCarrier(ports, signal),

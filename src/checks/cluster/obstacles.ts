@@ -4,6 +4,7 @@ import { askCrmMon, askNodeName, type CrmView } from '../../cluster/crm-mon.ts';
 import type { Running } from '../../cluster/evidence.ts';
 import { fromOwnUsers } from '../../cluster/log-users.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../../cluster/units.ts';
+import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
 import { fullDisk, saveCib } from '../node/space.ts';
 import { timedOut, within } from '../../lib/async.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
@@ -50,11 +51,11 @@ export async function examineCluster(running: Running, ports: Ports, signal: Abo
     return view;
   };
 
-  const ofPeers = await missingPeers({ view, askView }, ports, signal).catch(() => []);
+  const ofPeers = await missingPeers({ view, askView }, ports, signal).catch(logErrorAndUse([]));
   if (view === undefined || ofPeers.some(({ blocks }) => blocks)) return { ...nothing, obstacles: ofPeers };
   // A `ready:` of the file replaces the check that learns the name of this node.
-  const node = running.node ?? (await askNodeName(ports, signal, timeout).catch(() => undefined));
-  const examined = await examineResources({ ...running, view, node }, ports, signal).catch(() => nothing);
+  const node = running.node ?? (await askNodeName(ports, signal, timeout).catch(logError));
+  const examined = await examineResources({ ...running, view, node }, ports, signal).catch(logErrorAndUse(nothing));
   return { ...examined, obstacles: [...ofPeers, ...examined.obstacles] };
 }
 

@@ -9,6 +9,7 @@ import { behindTheGate } from '../../config/behind-the-gate.ts';
 import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
 import { gateUnit } from '../../gate/units.ts';
 import { describeSpec, partsOf, type ConditionSpec } from '../../kinds/spec.ts';
+import { logErrorAndUse } from '../../lib/debug-log.ts';
 import { shellQuote } from '../../lib/shell.ts';
 import type { Finding } from '../../messages/findings.ts';
 import { daemonSettings, noSettings } from '../../systemd/environment-file.ts';
@@ -139,7 +140,7 @@ async function isOwnPcsd(spec: ConditionSpec, { files }: NodeFacts): Promise<boo
 
   const server = serverOf(spec);
   if (!server) return false;
-  const { values } = await daemonSettings('pcsd', files).catch(() => noSettings);
+  const { values } = await daemonSettings('pcsd', files).catch(logErrorAndUse(noSettings));
   if (server.port !== Number(values.get('PCSD_PORT') ?? 2224)) return false;
 
   const hostname = (await files.read('/proc/sys/kernel/hostname'))?.trim() ?? '';

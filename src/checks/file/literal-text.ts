@@ -6,6 +6,7 @@ import { oneLineOf } from '../../config/plain.ts';
 import { realOf } from '../../kinds/concealed.ts';
 import { readHostAndPort } from '../../kinds/network.ts';
 import { kinds, leavesOf, type ConditionSpec } from '../../kinds/spec.ts';
+import { logError } from '../../lib/debug-log.ts';
 import { canonicalAddress } from '../../lib/ip-address.ts';
 import { redact, redactFileText, redactWords } from '../../lib/redact.ts';
 import { quote } from '../../lib/terminal-text.ts';
@@ -35,7 +36,7 @@ export function checkLiteralText({ config, files }: NodeFacts): Promise<Finding[
   ];
   return collect(owners, ({ subject, name, spec }) =>
     collect(leavesOf(spec).flatMap(mistakesIn), async ({ habit, field, shown, path, remedy }): Promise<Finding[]> => {
-      if (path?.startsWith('/') && (await files.type(path).catch(() => undefined))) return [];
+      if (path?.startsWith('/') && (await files.type(path).catch(logError))) return [];
       const value = shown === undefined ? '' : ` (${quote(shown)})`;
       const message = `${subject} has ${habit.what} in ${field}:${value}, but muster takes it literally`;
       return [{ code: 'taken-literally', severity: 'warning', message, remedy, ...(name && { prerequisite: name }) }];

@@ -1,6 +1,7 @@
 /** Finds files in /etc/muster that somebody has probably written for muster, but that muster does not read. */
 import { dirname } from 'node:path';
 import { defaultFile, dropInFolder, isDropIn } from '../../config/load-config.ts';
+import { logError } from '../../lib/debug-log.ts';
 import { shellQuote } from '../../lib/shell.ts';
 import { printable } from '../../lib/terminal-text.ts';
 import { mostNamed } from '../../lib/text.ts';
@@ -38,7 +39,7 @@ export async function checkMisplacedFiles({ config, saved }: NodeFacts): Promise
 }
 
 async function misplacedFiles(files: Pick<Files, 'list'>): Promise<Misplaced[]> {
-  const namesIn = async (folder: string) => ((await files.list(folder).catch(() => undefined)) ?? []).toSorted();
+  const namesIn = async (folder: string) => ((await files.list(folder).catch(logError)) ?? []).toSorted();
   const top = dirname(defaultFile);
   const [beside, dropIns] = await Promise.all([namesIn(top), namesIn(dropInFolder)]);
   const otherFolders = beside.filter(name => likeTheFolder.test(name)).map(name => `${top}/${name}`);

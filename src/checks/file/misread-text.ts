@@ -4,6 +4,7 @@
  */
 import { usualConf } from '../../cluster/corosync-conf.ts';
 import { leavesOf, type ConditionSpec } from '../../kinds/spec.ts';
+import { logError } from '../../lib/debug-log.ts';
 import { misreading } from '../../lib/saved-text.ts';
 import type { Finding } from '../../messages/findings.ts';
 import { drbdFiles } from '../cluster-provides.ts';
@@ -45,7 +46,7 @@ export function checkStars(severity: 'error' | 'warning'): FindingCheck {
         const value = namesIn(leaf).find(text => text.includes('*'));
         if (value === undefined) return [];
         // If a file with a literal `*` in its name exists, the `*` is no mistaken wildcard.
-        if (value.startsWith('/') && (await files.type(value).catch(() => undefined))) return [];
+        if (value.startsWith('/') && (await files.type(value).catch(logError))) return [];
         const message = `${subject} has ${value}, but muster does not expand * and looks for exactly that name`;
         const remedy = remedyFor(leaf);
         return [{ code: 'not-a-pattern', severity, message, remedy, ...(name && { prerequisite: name }) }];

@@ -2,6 +2,7 @@
 import { bootUnit, generatedDropIn, stopOrderTarget, stopOrderUnit } from '../../gate/units.ts';
 import { pacemaker, pacemakerRemote } from '../../cluster/units.ts';
 import { unitsUnderTheCluster } from '../../config/prerequisite-units.ts';
+import { logError } from '../../lib/debug-log.ts';
 import type { Ways } from '../../lib/graph.ts';
 import type { Finding } from '../../messages/findings.ts';
 import type { Files } from '../../ports.ts';
@@ -15,7 +16,7 @@ import { notLoaded, removeOrder, startedLater } from './units.ts';
  * The list may be older than muster.yaml.
  */
 export async function writtenStopOrder(files: Pick<Files, 'read'>): Promise<string[]> {
-  const text = await files.read(generatedDropIn(stopOrderTarget)).catch(() => undefined);
+  const text = await files.read(generatedDropIn(stopOrderTarget)).catch(logError);
   return text?.match(/(?<=^After=)\S+/gm) ?? [];
 }
 

@@ -4,6 +4,7 @@ import { readCib } from '../../cluster/cib.ts';
 import { clusterDaemons } from '../../cluster/units.ts';
 import { behindTheGate } from '../../config/behind-the-gate.ts';
 import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
+import { logError } from '../../lib/debug-log.ts';
 import { walk } from '../../lib/graph.ts';
 import { shellQuote } from '../../lib/shell.ts';
 import type { Finding } from '../../messages/findings.ts';
@@ -45,7 +46,7 @@ export async function checkUnits(node: NodeFacts): Promise<Finding[]> {
  * `checkResourceCircles` reports that error.
  */
 export async function startedLater({ files }: NodeFacts): Promise<string[]> {
-  return clusterProvides(await readCib(files).catch(() => undefined)).flatMap(({ units }) => units);
+  return clusterProvides(await readCib(files).catch(logError)).flatMap(({ units }) => units);
 }
 
 export function checkServiceUnits(node: NodeFacts): Promise<Finding[]> {

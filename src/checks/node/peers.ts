@@ -2,6 +2,7 @@
 import * as z from 'zod/mini';
 import { clusterNodes, differingKeys, nodeNamed, usualConf } from '../../cluster/corosync-conf.ts';
 import { hasOnlyCrmsh } from '../../cluster/remedies.ts';
+import { logError } from '../../lib/debug-log.ts';
 import { shellQuote } from '../../lib/shell.ts';
 import { shortList } from '../../lib/text.ts';
 import type { Finding } from '../../messages/findings.ts';
@@ -62,7 +63,8 @@ async function peersOf(own: string, { files }: NodeFacts): Promise<string[]> {
 function knownHosts(text: string): Readonly<Record<string, unknown>> {
   try {
     return knownHostsFile.parse(JSON.parse(text)).known_hosts;
-  } catch {
+  } catch (error) {
+    logError(error);
     throw new Error(`${knownHostsPath} has an unknown format`);
   }
 }

@@ -1,4 +1,5 @@
 import { corosync, pacemaker } from '../../cluster/units.ts';
+import { logError } from '../../lib/debug-log.ts';
 import { shellQuote } from '../../lib/shell.ts';
 import type { Obstacle } from '../../messages/findings.ts';
 import type { Files } from '../../ports.ts';
@@ -10,7 +11,7 @@ const least = 256 * 1024;
 
 /** True if the file system of `path` lacks space or inodes. Returns undefined if that cannot be read. */
 export async function isFull(path: string, files: Pick<Files, 'space'>): Promise<boolean | undefined> {
-  const space = await files.space(path).catch(() => undefined);
+  const space = await files.space(path).catch(logError);
   return space && (space.free < least || !space.hasInodes);
 }
 

@@ -2,6 +2,7 @@
  * A simulated clock that jumps from one timer to the next, so that waiting takes no real time. Before each jump it lets
  * all pending promise and setImmediate callbacks run.
  */
+import { logError } from '../../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import type { Clock } from '../../ports.ts';
 
@@ -98,7 +99,7 @@ export function createVirtualClock(startedAt: Date): VirtualClock {
 
   async function run<Value>(promise: Promise<Value>): Promise<Value> {
     let settled = false;
-    void Promise.allSettled([promise]).then(() => (settled = true));
+    void promise.catch(logError).then(() => (settled = true));
     return (await goOn(() => settled)) ? promise : fail(deadlock(now, timers));
   }
 

@@ -2,6 +2,7 @@
  * Simulates as much of systemd as a simulated `muster up` needs. test/harnesses/simulation adds the features that only
  * tests need.
  */
+import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { isSameState, withJob, type UnitDetails, type UnitState } from '../../systemd/properties.ts';
 import {
@@ -118,7 +119,7 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
   function follow(name: string): Job {
     const id = manager.find(name)?.job?.id ?? 0;
     const ended = Promise.withResolvers<JobEnd>();
-    ended.promise.catch(() => undefined);
+    ended.promise.catch(logError);
     if (id === 0) ended.resolve({ result: 'lost', unit: details(name) });
     else awaited.add({ id, name, ended });
     return { id, ended: ended.promise };

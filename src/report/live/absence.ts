@@ -1,4 +1,5 @@
 /** Follows a run at boot, and leaves a login message that tells administrators why this node is not in its cluster. */
+import { ignoreAbort } from '../../lib/async.ts';
 import { pointToMuster, removeLoginMessage, waitsFact, type PointerPorts } from '../../gate/pointers.ts';
 import { lastOfTheCluster } from '../../cluster/units.ts';
 import { restartStatus } from '../../engine/ending.ts';
@@ -29,10 +30,7 @@ export function followAbsence(units: readonly string[], ports: PointerPorts & { 
   const withdraw = () => (writing = writing.then(() => removeLoginMessage(ports)));
   const endWait = () => waiting.abort(new Error('the wait is over'));
 
-  ports.clock.sleep(quietTime, waiting.signal).then(
-    () => point(waitsFact),
-    () => undefined,
-  );
+  ports.clock.sleep(quietTime, waiting.signal).then(() => point(waitsFact), ignoreAbort(waiting.signal));
 
   return {
     sink(event) {

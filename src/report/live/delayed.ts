@@ -1,4 +1,5 @@
 /** Keeps actions, each under a key, that happen after a delay unless something cancels them first. */
+import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { Clock } from '../../ports.ts';
 
@@ -29,7 +30,7 @@ export class Delayed {
     void this.#clock
       .sleep(delay, timer.signal)
       .then(() => this.doNow(key))
-      .catch(() => undefined);
+      .catch(logError);
   }
 
   doNow(key: string): void {

@@ -1,6 +1,7 @@
 /** Shows a run live on a terminal. Finished steps scroll by, and the steps in progress are redrawn below them. */
 import type { EventSink, RunEvent } from '../../engine/event.ts';
 import { apply, initialState } from '../../engine/state.ts';
+import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { joinNames } from '../../lib/text.ts';
 import type { Clock } from '../../ports.ts';
@@ -48,7 +49,7 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
   const closing = new AbortController();
   // If the screen fails to open, the error is handled at the first drawing. This empty handler keeps Node.js from
   // reporting an unhandled rejection until then.
-  opening.catch(() => undefined);
+  opening.catch(logError);
 
   let state = initialState;
   let offset = 0;
@@ -73,7 +74,7 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
       await clock.sleep(pause, closing.signal);
       if (narrated.length > 0 || printed.length > 0) continue;
       wake = new AbortController();
-      await clock.sleep(tick - pause, AbortSignal.any([wake.signal, closing.signal])).catch(() => undefined);
+      await clock.sleep(tick - pause, AbortSignal.any([wake.signal, closing.signal])).catch(logError);
       wake = undefined;
     }
   };
@@ -81,7 +82,7 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
   const drawSoon = () => {
     // Errors of the drawing loop are ignored, because neither a lost terminal nor closing the view may disturb the
     // cluster's start.
-    drawing ??= run().catch(() => undefined);
+    drawing ??= run().catch(logError);
     wake?.abort(new Error('something happened'));
   };
 
@@ -104,7 +105,7 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
     async close() {
       closing.abort(new Error('the live view is closed'));
       await drawing;
-      await opening.then(screen => draw(screen, false)).catch(() => undefined);
+      await opening.then(screen => draw(screen, false)).catch(logError);
     },
   };
 }

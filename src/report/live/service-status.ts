@@ -5,6 +5,7 @@
 import { restartStatus } from '../../engine/ending.ts';
 import type { EventSink } from '../../engine/event.ts';
 import { apply, initialState, type RunState } from '../../engine/state.ts';
+import { logError } from '../../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import type { Clock } from '../../ports.ts';
 import { bootOf } from '../boot-so-far.ts';
@@ -90,7 +91,7 @@ export function createStatusNotifier({ notify, clock, longest }: StatusNotifierO
   };
 
   const sleep = (duration: Milliseconds, signals: readonly AbortSignal[]) =>
-    clock.sleep(duration, AbortSignal.any([closing.signal, ...signals])).catch(() => undefined);
+    clock.sleep(duration, AbortSignal.any([closing.signal, ...signals])).catch(logError);
 
   const follow = async () => {
     for (;;) {

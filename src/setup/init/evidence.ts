@@ -14,6 +14,7 @@ import type { Need } from '../../checks/cluster/needs/need.ts';
 import { collect, look } from '../../checks/node-facts.ts';
 import { readConfig } from '../../config/read-config.ts';
 import { readLinks, type LinkAddress } from '../../kinds/ip.ts';
+import { logErrorAndUse } from '../../lib/debug-log.ts';
 import { asMeant, misreading } from '../../lib/saved-text.ts';
 import { messageOf, shortList } from '../../lib/text.ts';
 import type { Ports } from '../../ports.ts';
@@ -218,10 +219,10 @@ async function missingDevicesOf(
   resources: readonly Resource[],
   { systemd, files }: EvidencePorts,
 ): Promise<Set<string>> {
-  const [state] = await systemd.list([pacemaker]).catch(() => []);
+  const [state] = await systemd.list([pacemaker]).catch(logErrorAndUse([]));
   if (!isUp(state)) return new Set();
   const paths = resources.flatMap(({ parameters }) => [...parameters.values()].flatMap(value => deviceOf(value) ?? []));
-  const isMissing = async (path: string) => (await files.type(path).catch(() => 'unreadable')) === undefined;
+  const isMissing = async (path: string) => (await files.type(path).catch(logErrorAndUse('unreadable'))) === undefined;
   return new Set(await collect([...new Set(paths)], async path => ((await isMissing(path)) ? [path] : [])));
 }
 

@@ -4,6 +4,7 @@ import { cibPath } from '../../cluster/cib.ts';
 import { fstabPath } from '../../cluster/fstab.ts';
 import type { Config } from '../../config/config.ts';
 import { runFolder } from '../../gate/units.ts';
+import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { Ports } from '../../ports.ts';
 import type { UnitState } from '../../systemd/systemd.ts';
@@ -28,9 +29,9 @@ export async function isStillSound(inputs: string, { files, systemd }: Ports): P
 
 export async function rememberSound(inputs: string, units: readonly UnitState[], { files }: Ports): Promise<void> {
   // A full /run only costs the next check some time.
-  await Promise.allSettled([
-    files.write(cachePath, [digestOf(inputs, units), ...units.map(({ id }) => id)].join('\n'), 0o600),
-  ]);
+  await files
+    .write(cachePath, [digestOf(inputs, units), ...units.map(({ id }) => id)].join('\n'), 0o600)
+    .catch(logError);
 }
 
 function digestOf(inputs: string, units: readonly UnitState[]): string {

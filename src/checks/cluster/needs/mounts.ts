@@ -2,6 +2,7 @@
 import { dirname, resolve } from 'node:path';
 import { fstabPath, readFstab, type Mount } from '../../../cluster/fstab.ts';
 import { readMountTable } from '../../../cluster/mount-table.ts';
+import { logErrorAndUse } from '../../../lib/debug-log.ts';
 import { pathOfUnit } from '../../../systemd/unit-name.ts';
 import { foldersOf, pathsIn, valuesOf } from '../../../systemd/unit-text.ts';
 import { readUnit } from '../../boot/needed-units.ts';
@@ -57,9 +58,11 @@ async function followLinks(path: string, node: NodeFacts, linksLeft = mostLinks)
   for (const place of ancestorsOf(path)) {
     if (mountPoints.has(place) && !systemMounts.includes(place)) break;
     // A parameter may only look like a path, so a name that the kernel refuses is no error.
-    const [reading] = await node.once(`link ${place}`, () => Promise.allSettled([node.files.entry(place)]));
-    if (reading.status === 'rejected') break;
-    const target = reading.value?.target;
+    const entry = await node.once(`link ${place}`, () =>
+      node.files.entry(place).catch(logErrorAndUse('unreadable' as const)),
+    );
+    if (entry === 'unreadable') break;
+    const target = entry?.target;
     if (target !== undefined && linksLeft > 0)
       return followLinks(resolve(dirname(place), target + path.slice(place.length)), node, linksLeft - 1);
   }

@@ -1,0 +1,43 @@
+/** Writes each program that muster runs to the debug log. Input and output never go there, because they may hold secrets. */
+import { debug, startDebugTimer } from '../lib/debug-log.ts';
+import { redactWords } from '../lib/redact.ts';
+import type { CommandResult, Commands } from '../ports.ts';
+
+export function withDebugLog(commands: Commands): Commands {
+  return {
+    // Every `command:` runs outside, and a private file shows none of its arguments.
+    run: (argv, options) =>
+      logProgram(options.outside ? argv.slice(0, 1) : argv, () => commands.run(argv, options), describeEnd),
+    follow: (argv, line, signal) => logProgram(argv, () => commands.follow(argv, line, signal), withoutOutput),
+  };
+}
+
+/** Logs the start too, so that a program that hangs shows at once. */
+export async function logProgram<Result>(
+  argv: readonly string[],
+  run: () => Promise<Result>,
+  describe: (result: Result) => string,
+): Promise<Result> {
+  const name = (): string => `program \`${redactWords(argv).join(' ')}\``;
+  debug(() => `${name()}: started`);
+  const logEnd = startDebugTimer(name);
+  try {
+    const result = await run();
+    logEnd(describe(result));
+    return result;
+  } catch (error) {
+    logEnd('no result');
+    throw error;
+  }
+}
+
+function describeEnd({ spawnError, timedOut, signal, exitCode }: CommandResult): string {
+  // Only a code is safe, because systemd-run may quote an argument in its refusal.
+  if (spawnError !== undefined) return /^E[A-Z]+$/.test(spawnError) ? `not run (${spawnError})` : 'not run';
+  if (timedOut) return 'timed out';
+  return signal === undefined ? `exit ${exitCode ?? '?'}` : `killed by ${signal}`;
+}
+
+function withoutOutput(end: string): string {
+  return end.replace(/: .*/s, '');
+}
