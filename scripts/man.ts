@@ -37,6 +37,7 @@ const files: readonly (readonly [path: string, what: string])[] = [
 ];
 
 const environment: readonly (readonly [name: string, what: string])[] = [
+  ['MUSTER_DEBUG', '`1` logs each program, each request to systemd and each ignored error to stderr'],
   ['NO_COLOR', 'turns colours off, unless `--color` is given'],
   ['LC_ALL, LC_CTYPE, LANG', 'decide whether lines are drawn in UTF-8 or in ASCII'],
   [

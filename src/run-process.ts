@@ -5,6 +5,7 @@ import { isatty } from 'node:tty';
 import { runCli } from './cli/program.ts';
 import type { CliContext, Console } from './cli/context.ts';
 import { restartStatus } from './engine/ending.ts';
+import { isChildMuster, serveParent } from './host/child-muster.ts';
 import { createSystem } from './host/system.ts';
 import { unblockedOutput, type Output } from './host/unblocked-output.ts';
 import { setDebugOutput } from './lib/debug-log.ts';
@@ -43,6 +44,11 @@ export async function runProcess(): Promise<void> {
   const progress = unblockedOutput(2);
   const context: CliContext = { console: createConsole(progress), system: createSystem(version) };
   startDebugLog(context.console);
+  if (isChildMuster()) {
+    const { answerChecks } = await import('./cli/child-checks.ts');
+    return serveParent((request, reply) => answerChecks(context.system, request, reply));
+  }
+
   const ends = [rejectOnCrash(), runCli(process.argv.slice(2), context, version)];
   const exitCode = await Promise.race(ends).catch((error: unknown) => {
     const trace = error instanceof Error ? error.stack : String(error);

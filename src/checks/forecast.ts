@@ -8,8 +8,8 @@ import { bootNodeOf, patienceOf, type BootNode, type BootQuestion } from './boot
 import { checks, type Row } from './list.ts';
 import { remembered } from './memo.ts';
 import { look } from './node-facts.ts';
-import { isFinding, isReason } from './result.ts';
-import { ask, describeFailures, findingsByHand, listFindings, settle, type Checked } from './run.ts';
+import { isFinding, isReason, type Checked } from './result.ts';
+import { ask, describeFailures, findingsByHand, listFindings, settle } from './run.ts';
 import { cannotTell, verdictOf, withoutConsequences } from './verdict.ts';
 
 export interface Forecast {

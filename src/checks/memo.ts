@@ -10,8 +10,7 @@ import type { Files } from '../ports.ts';
 import { bootNodeOf, type BootNode } from './boot/boot-node.ts';
 import { runningSettings } from './boot/running-corosync.ts';
 import type { Row } from './list.ts';
-import { isReason } from './result.ts';
-import type { Checked } from './run.ts';
+import { isReason, type Checked } from './result.ts';
 
 /** The findings quote files that only root can read, so this file is for root too. */
 export const memoPath = '/run/muster/checked.json';

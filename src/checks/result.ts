@@ -26,6 +26,13 @@ export const withoutMuster = { startedBy: 'systemd' } as const;
 
 export type Result = Judged | Doubt | typeof withoutMuster;
 
+export interface Checked {
+  readonly subject: string;
+  readonly results: readonly Result[];
+  /** Why the check has given no answer. */
+  readonly failure?: string;
+}
+
 export const down: Effect = { is: 'stays-down' };
 
 export function alarm(code: WarningCode, message: string, remedy: string, nextBoot: Effect = down): Judged {

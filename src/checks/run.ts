@@ -1,30 +1,18 @@
 /** Selects the checks that a verb can afford, and runs them. */
 import type { Running } from '../cluster/evidence.ts';
 import { forThisNode } from '../cluster/remedies.ts';
-import { logErrorAndUse } from '../lib/debug-log.ts';
+import { timedOut, within } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
+import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { messageOf } from '../lib/text.ts';
 import type { Finding, Obstacle } from '../messages/findings.ts';
+import { notChecked } from '../messages/not-checked.ts';
 import type { Ports } from '../ports.ts';
-import { nothing } from './cluster/obstacles.ts';
+import { unchecked } from './cluster/obstacles.ts';
 import type { Examined } from './cluster/resources/examine.ts';
 import { checks, type Row, type Tools } from './list.ts';
 import type { NodeFacts } from './node-facts.ts';
-import { isFinding, withoutEffect, type Result } from './result.ts';
-
-export interface Checked {
-  readonly subject: string;
-  readonly results: readonly Result[];
-  /** Why the check has given no answer. */
-  readonly failure?: string;
-}
-
-/** Runs the checks of a start. They take a few round trips to systemd, however many prerequisites there are. */
-export function findings(node: NodeFacts): Promise<Finding[]> {
-  return findingsOf(
-    checks.filter(({ cost }) => cost === 'light'),
-    node,
-  );
-}
+import { isFinding, withoutEffect, type Checked, type Result } from './result.ts';
 
 /** Runs all checks that need neither root nor a running cluster. */
 export function findingsByHand(node: NodeFacts, tools: Tools): Promise<Finding[]> {
@@ -45,7 +33,7 @@ export async function prerequisiteFindings(
   return found.filter(({ prerequisite }) => prerequisite === undefined || names.includes(prerequisite));
 }
 
-async function findingsOf(rows: readonly Row[], node: NodeFacts, tools?: Tools): Promise<Finding[]> {
+async function findingsOf(rows: readonly Row[], node: NodeFacts, tools: Tools): Promise<Finding[]> {
   const checked = await Promise.all(rows.map(row => settle(row, ask(row, node, tools), node)));
   return listFindings(
     checked.flatMap(({ results }) => results),
@@ -69,6 +57,7 @@ export async function settle(
   try {
     return { subject, results: await Promise.all((await asking).map(translate)) };
   } catch (error) {
+    logError(error);
     return { subject, results: [], failure: messageOf(error) };
   }
 }
@@ -86,29 +75,46 @@ const severities: readonly Finding['severity'][] = ['error', 'warning', 'note'];
 
 /** Returns the findings, the worst first, and a note for the checks that have failed. */
 export function listFindings(results: readonly Result[], checked: readonly Checked[]): Finding[] {
-  const notes = describeFailures(checked).map((message): Finding => {
-    const isDenied = /EACCES|EPERM|denied|permitted/i.test(message);
-    const remedy = isDenied ? 'run the command again as root' : 'see what this means: muster explain not-visible';
-    return { code: 'not-visible', severity: 'note', message, remedy };
-  });
+  const notes = describeFailures(checked).map(notChecked);
   const all = [...results.filter(isFinding).map(withoutEffect), ...notes];
   return all.toSorted((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
 }
 
-export async function findObstacles(running: Running, ports: Ports, signal: AbortSignal): Promise<Obstacle[]> {
-  return (await examineRunningNode(running, ports, signal)).obstacles;
+/** `onNote` gets a note for the checks that gave no answer. */
+export async function findObstacles(
+  running: Running,
+  ports: Ports,
+  signal: AbortSignal,
+  onNote?: (note: Finding) => void,
+): Promise<Obstacle[]> {
+  const { obstacles, failures = [] } = await examineRunningNode(running, ports, signal);
+  if (signal.aborted) return obstacles;
+  for (const note of listFindings([], failures)) onNote?.(note);
+  return obstacles;
 }
 
-/** Runs the checks of a node whose daemons run. They have time limits. It never rejects, and omits what it cannot check. */
+/** Each program of these checks has a shorter limit of its own. */
+const examineTimeout: Milliseconds = 60_000;
+
+/** Runs the checks of a node whose daemons run. It never rejects. */
 export async function examineRunningNode(running: Running, ports: Ports, signal: AbortSignal): Promise<Examined> {
   const rows = checks.filter(row => 'examines' in row);
   const all = await Promise.all(
-    rows.map(({ examines }) => examines(running, ports, signal).catch(logErrorAndUse(nothing))),
+    rows.map(async ({ examines, subject }) => {
+      try {
+        const examined = await within(examines(running, ports, signal), examineTimeout, ports.clock, signal);
+        if (examined === timedOut) throw new Error(`no answer within ${formatDuration(examineTimeout)}`);
+        return examined;
+      } catch (error) {
+        return unchecked(subject, error);
+      }
+    }),
   );
   return {
     obstacles: await Promise.all(all.flatMap(({ obstacles }) => obstacles.map(one => withOwnTool(one, ports)))),
     choices: all.flatMap(({ choices }) => choices),
     failCounts: all.flatMap(({ failCounts }) => failCounts),
+    failures: all.flatMap(({ failures = [] }) => failures),
     dc: all.find(({ dc }) => dc)?.dc,
   };
 }

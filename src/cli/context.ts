@@ -1,4 +1,5 @@
 /** Gives each verb (subcommand) its options and its access to the console and the machine. */
+import type { RunInChild } from '../checks/start-checks.ts';
 import type { Operator, OperatorConsole, SystemControl } from '../control/operator.ts';
 import { Stop, Stopped } from '../engine/context.ts';
 import { exitCodeOf } from '../engine/ending.ts';
@@ -56,6 +57,7 @@ export interface System extends SystemControl {
    */
   folders(bus: 'system' | 'user'): { readonly runtime: string; readonly boots: string };
   program(): Program;
+  readonly runChecksInChild: RunInChild;
 }
 
 /** Options that every verb takes. */

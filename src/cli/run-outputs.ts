@@ -1,8 +1,11 @@
+import { unitTimeouts } from '../checks/file/delays.ts';
+import type { NodeFacts } from '../checks/node-facts.ts';
 import type { Config } from '../config/config.ts';
 import { noneKnown, planRun } from '../config/plan.ts';
 import { unitsOf } from '../engine/context.ts';
 import type { EventSink } from '../engine/event.ts';
 import { apply, initialState, type RunState } from '../engine/state.ts';
+import { logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { followAbsence } from '../report/live/absence.ts';
@@ -20,9 +23,9 @@ export class RunOutputs {
   state: RunState = initialState;
   /**
    * systemd's timeouts for the cluster's units. muster computes from them how long the run can last, and so how long to
-   * extend the start timeout of muster.service. `muster up` sets them once it has examined the node.
+   * extend the start timeout of muster.service.
    */
-  limits = noneKnown;
+  #limits = noneKnown;
   readonly hasStatusLine: boolean;
   readonly sinks: readonly EventSink[];
   readonly #outputs: readonly { readonly sink: EventSink; close(): Promise<void> }[];
@@ -31,7 +34,7 @@ export class RunOutputs {
     const { system, options, notice } = call;
     // Computes how long the run can last at most. The deadline is a parameter, because a reload of muster.yaml can
     // change it during the run.
-    const longest = (deadline: Milliseconds) => planRun({ ...config, deadline }, this.limits).longest.total;
+    const longest = (deadline: Milliseconds) => planRun({ ...config, deadline }, this.#limits).longest.total;
     // The notifier updates the status line of `systemctl status`, and tells systemd that muster is alive.
     const notifier = system.notify && createStatusNotifier({ notify: system.notify, clock: ports.clock, longest });
 
@@ -45,6 +48,10 @@ export class RunOutputs {
     this.hasStatusLine = notifier !== undefined;
     this.#outputs = [progress, notifier, stateFile, absence].filter(output => output !== undefined);
     this.sinks = [fold, ...this.#outputs.map(({ sink }) => sink)];
+  }
+
+  async readLimits(node: NodeFacts): Promise<void> {
+    this.#limits = await unitTimeouts(node).catch(logErrorAndUse(noneKnown));
   }
 
   close(): Promise<unknown> {

@@ -4,7 +4,6 @@
  */
 import { removeLoginMessage } from '../gate/pointers.ts';
 import type { Config } from '../config/config.ts';
-import { noneKnown } from '../config/plan.ts';
 import { refuseWithAbandonedLockspace } from '../control/abandoned-lockspace.ts';
 import { alertConsole, keepRecords, leaveToAdministrator } from '../control/after-run.ts';
 import { attemptAfter, bootBefore, lastStopBy } from '../control/attempts.ts';
@@ -20,11 +19,11 @@ import { findEvidence } from '../checks/cluster/node-evidence.ts';
 import { noteGoodStart } from '../checks/boot/good-start.ts';
 import type { Orders } from '../engine/context.ts';
 import { endsWell, exitCodeOf } from '../engine/ending.ts';
-import { logError, logErrorAndUse } from '../lib/debug-log.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Finding } from '../messages/findings.ts';
 import { run, type RunResult } from '../engine/run.ts';
-import { unitTimeouts } from '../checks/file/delays.ts';
-import { findings, findObstacles } from '../checks/run.ts';
+import { findObstacles } from '../checks/run.ts';
+import { findingsOfStart } from '../checks/start-checks.ts';
 import { look } from '../checks/node-facts.ts';
 import { UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
@@ -136,13 +135,12 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
       followSkips(call, orders, { pid: identity.pid, startedAt: outputs.state.run?.startedAt ?? '' }, over.signal);
     },
     findings: async known => {
-      // The run calls this function to look for problems in the node's setup. It chooses a moment at which the search
-      // does not delay the cluster's start.
-      const node = look(config, ports, { known });
-      if (outputs.hasStatusLine) outputs.limits = await unitTimeouts(node).catch(logErrorAndUse(noneKnown));
-      return [file.finding, recovered, ...(await findings(node))].filter(finding => finding !== undefined);
+      if (outputs.hasStatusLine) void outputs.readLimits(look(config, ports, { known }));
+      const request = { bus: call.bus, config, known };
+      const found = await findingsOfStart(request, system.runChecksInChild, ports.clock, over.signal);
+      return [file.finding, recovered, ...found].filter(finding => finding !== undefined);
     },
-  }).finally(() => over.abort(new Error('the run is over')));
+  }).finally(() => over.abort());
 
   living[Symbol.dispose]();
   giveLastSign(call, result);

@@ -36,7 +36,7 @@ export async function watchStatus(call: Call, signal: AbortSignal): Promise<numb
   const { clock, files } = call.host;
   const show = await createShow(call);
   let changed = new AbortController();
-  files.watch(statePath(call), () => changed.abort(new Error('the state has changed')), signal);
+  files.watch(statePath(call), () => changed.abort(), signal);
 
   let forecast: { readonly at: Milliseconds; readonly nextBoot: NextBoot | undefined } | undefined;
   while (call.console.outIsOpen()) {

@@ -8,15 +8,17 @@ import { abandonedLockspace } from '../cluster/dlm.ts';
 import { behindTheCluster, corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import { timedOut, untilAborted, within } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
+import type { Milliseconds } from '../lib/duration.ts';
 import { clauses, listing } from '../lib/text.ts';
 import { isUp, SystemdError } from '../systemd/systemd.ts';
 import { unmetKernelCondition, whyKeptByKernel } from '../systemd/failures.ts';
 import { warnIfGivenUpTooSoon, warnIfMetAfterBoot } from './boot-notes.ts';
 import type { BootQueue } from './boot-queue.ts';
 import { isBoot, leavesDaemonsOut, stackOf, unitsOf, warn, type RunContext, type StackState } from './context.ts';
-import { endsWell, type Ending, type Inquiry } from './ending.ts';
+import { endsWell, type Ending } from './ending.ts';
 import type { OutsideStart } from './event.ts';
 import { heldAsDisabled, watchJobsAhead } from './gate.ts';
+import type { Inquiry } from './inquiry.ts';
 import { degradedWithout, startedOutside, warnOfUnmet, whenStarted } from './outside-start.ts';
 import { heldByGuard } from './rejoin.ts';
 import { namesLeftOut, startInOrder } from './start-in-order.ts';
@@ -29,6 +31,10 @@ import { unusableService, Waits } from './wait.ts';
  * later services.
  */
 const daemons = [corosync, qdevice, pacemaker, pacemakerRemote];
+
+/** If all is there, the wait takes less time than this, and the services are active before the second limit. */
+const slowWait: Milliseconds = 1000;
+const slowStart: Milliseconds = 5000;
 
 /**
  * Starts the cluster, and retries until it works or `stack.attempts` is used up. Never stops a cluster that was already
@@ -154,20 +160,18 @@ async function attempt(context: RunContext, inquiry: Inquiry, queue: BootQueue):
 }
 
 async function waitAndStart(context: RunContext, inquiry: Inquiry, waits: Waits): Promise<Ending> {
-  const { ports, progress, stop } = context;
+  const { ports, stop } = context;
   const { queue, stopOrders } = waits;
   const stack = stackOf(context);
   // The cluster is already up, so checking the node's set-up for problems now delays no start.
-  if (stack === 'running' && !context.recover) void inquiry.findings(progress.facts);
+  if (stack === 'running' && !context.recover) void inquiry.findings();
   if (stack !== 'down') return await continueAtOnce(context, waits, stack, whenStarted(context));
 
   const asking = Promise.all([watchJobsAhead(context, queue), stopOrders.heed()]);
   const answers = await within(asking, context.config.deadline, ports.clock, stop.signal);
   if (answers === timedOut) throw new SystemdError('systemd-late');
   const [gate] = answers;
-  const waiting = waits.atTheGate(gate);
-  void inquiry.findings(progress.facts);
-  const wait = await waiting;
+  const wait = await inquiry.checkIfSlow(waits.atTheGate(gate), slowWait);
   switch (wait.is) {
     case 'ended':
       return wait.ending;
@@ -184,7 +188,7 @@ async function waitAndStart(context: RunContext, inquiry: Inquiry, waits: Waits)
     heldAsDisabled(context, queue),
     heldByConflict(context, queue.parkedDaemons),
   ]);
-  const ending = disabled ?? conflict ?? (await startInOrder(context, waits));
+  const ending = disabled ?? conflict ?? (await inquiry.checkIfSlow(startInOrder(context, waits), slowStart));
   if (endsWell(ending)) await warnIfGivenUpTooSoon(context, queue.keptBoot, waits.missing);
   return ending;
 }

@@ -59,7 +59,12 @@ export interface Examiner {
   /** Finds out why corosync or pacemaker did not come up. Rejects only on abort. */
   diagnose(ports: Ports, question: Question, signal: AbortSignal): Promise<Diagnosed>;
   /** Finds problems that keep the cluster from working although its services are running. Never rejects. */
-  findObstacles(running: Running, ports: Ports, signal: AbortSignal): Promise<readonly Obstacle[]>;
+  findObstacles(
+    running: Running,
+    ports: Ports,
+    signal: AbortSignal,
+    onNote: (note: Finding) => void,
+  ): Promise<readonly Obstacle[]>;
   /** Finds earlier crashes of this node, and with `hasProblem` its failed units. */
   findEvidence?(config: Config, hasProblem: boolean, ports: Ports): Promise<readonly Finding[]>;
 }

@@ -1,21 +1,16 @@
 /**
- * Describes how a run ends: its outcome, its exit status, and the diagnosis that improves its advice.
+ * Describes how a run ends: its outcome and its exit status.
  *
  * A required service that does not start or never becomes ready gives the outcome `failed` and exit status 1. systemd
  * does not restart muster then. `willRestart` says after which endings it does.
  */
-import { pacemaker } from '../cluster/units.ts';
-import { scope, timedOut, within } from '../lib/async.ts';
-import { logErrorAndUse } from '../lib/debug-log.ts';
-import type { Milliseconds } from '../lib/duration.ts';
 import type { ReasonCode } from '../lib/reason-code.ts';
 import { shellQuote } from '../lib/shell.ts';
 import { listing, mostNamed } from '../lib/text.ts';
 import { exitStatus } from '../messages/exit-status.ts';
-import type { Finding, Obstacle } from '../messages/findings.ts';
-import { isUp, type UnitFacts } from '../systemd/systemd.ts';
+import type { Obstacle } from '../messages/findings.ts';
 import { inspectUnitRemedy } from '../systemd/failures.ts';
-import { isBoot, unitsOf, type RunContext } from './context.ts';
+import { isBoot, type RunContext } from './context.ts';
 import type { Outcome, SavedFinding } from './event.ts';
 
 /**
@@ -136,103 +131,3 @@ export interface FailedService {
  * start.
  */
 export const stopFirst = 'systemctl stop pacemaker corosync && muster up';
-
-/**
- * At its end, a run waits this long for the set-up checks or the diagnosis of a failure. Each single check has less
- * time, so one that hangs does not lose the others' results.
- */
-const limit: Milliseconds = 5000;
-
-/**
- * Checks the node's set-up and diagnoses a failed start, both in the background. Each runs only once, never rejects,
- * and does not change the outcome.
- */
-export class Inquiry {
-  readonly #context: RunContext;
-  #findings: Promise<readonly Finding[]> | undefined;
-  #diagnosis: Promise<Partial<Ending>> | undefined;
-
-  constructor(context: RunContext) {
-    this.#context = context;
-  }
-
-  /**
-   * Checks the node's set-up and reports its problems. That queries systemd about some 25 units, so call it only after
-   * the wait for prerequisites has begun.
-   */
-  findings(known: ReadonlyMap<string, UnitFacts> = new Map()): Promise<readonly Finding[]> {
-    return (this.#findings ??= reportFindings(this.#context, known));
-  }
-
-  /**
-   * Looks for the cause of a failed start, and resolves with advice for that cause if it finds one. Call it as soon as
-   * the start has failed.
-   */
-  diagnose(ending: Ending): Promise<Partial<Ending>> {
-    return (this.#diagnosis ??= diagnose(this.#context, ending));
-  }
-}
-
-/** Reports what else this node knows about its trouble. Never rejects. */
-export async function reportEvidence(
-  context: RunContext,
-  { outcome, lostSystemd, obstacles = [] }: Ending,
-): Promise<void> {
-  const { examiner, config, ports, stop, emit } = context;
-  if (!examiner.findEvidence || stop.signal.aborted || lostSystemd || outcome === 'held') return;
-  const asked = examiner.findEvidence(config, outcome !== 'ready' || obstacles.length > 0, ports);
-  const found = await within(asked, limit, ports.clock, stop.signal).catch(logErrorAndUse([]));
-  if (found !== timedOut) for (const finding of found) emit({ type: 'finding', finding });
-}
-
-async function reportFindings(context: RunContext, known: ReadonlyMap<string, UnitFacts>): Promise<readonly Finding[]> {
-  const { findings, ports, stop, emit } = context;
-  if (!findings || stop.signal.aborted) return [];
-  const found = await within(Promise.resolve(known).then(findings), limit, ports.clock, stop.signal).catch(
-    logErrorAndUse([]),
-  );
-  if (found === timedOut) return [];
-  for (const finding of found) emit({ type: 'finding', finding });
-  return found;
-}
-
-/**
- * Finds and reports why a service or the check of corosync.conf has failed. Returns better advice if the cause is
- * known.
- */
-async function diagnose(context: RunContext, ending: Ending): Promise<Partial<Ending>> {
-  const { config, ports, examiner, unitStates } = context;
-  const culprit = stackCulprit(context, ending);
-  if (culprit === undefined) return {};
-
-  using asking = scope(context.stop.signal, context.finished);
-  const { reason, reasonCode, rerunCommand = 'muster up' } = ending;
-  const question = { reason, reasonCode, culprit, services: unitsOf(config), since: context.beganAt };
-  const asked = examiner.diagnose(ports, question, asking.signal);
-  const found = await within(asked, limit, ports.clock, asking.signal).catch((): typeof timedOut => timedOut);
-  if (found === timedOut) return {};
-  context.emit({ type: 'diagnosis', diagnosis: found.diagnosis });
-  if (!found.repair) return {};
-
-  const { remedy: advice, rerun } = found.repair;
-  // Some causes, such as a lack of quorum, need no `muster up` after the fix. Still advise that command if a required
-  // service is down, because nothing else starts it.
-  const isLeftDown = config.services.some(one => one.required && !one.evenIfHeld && !isUp(unitStates.get(one.unit)));
-  if (rerun === 'none') return { advice, rerunCommand: isLeftDown ? 'muster up' : undefined };
-  return { advice, rerunCommand: rerun === 'restart' && isUp(unitStates.get(pacemaker)) ? stopFirst : rerunCommand };
-}
-
-/**
- * Returns what to diagnose: the failed service, `corosync-config`, or an empty string if systemd itself failed. Returns
- * undefined if the reason is already clear, as with a missing disk or a node that is kept out.
- */
-function stackCulprit(
-  { config, dryRun }: RunContext,
-  { outcome, culprit = '', lostSystemd }: Ending,
-): string | undefined {
-  if (dryRun || !['failed', 'broken', 'late'].includes(outcome)) return undefined;
-  if (unitsOf(config).includes(culprit)) return culprit;
-  const kind = config.prerequisites.find(({ name }) => name === culprit)?.spec.kind;
-  if (kind === 'corosync-config') return kind;
-  return outcome === 'failed' || lostSystemd ? '' : undefined;
-}

@@ -47,7 +47,7 @@ export class PeerFollower {
   watchIf(isOptionalOpen: boolean): void {
     const { config, ports, finished, wakeup } = this.#context;
     if (!isOptionalOpen) {
-      this.#watch?.abort(new Error('no optional prerequisite delays the start'));
+      this.#watch?.abort();
       this.#watch = undefined;
       this.#isDue = false;
       return;

@@ -46,7 +46,7 @@ export class Publisher {
   hear(event: RunEvent): void {
     this.#state = apply(this.#state, event);
     if (event.type !== 'service-active' || event.unit !== pacemaker) return;
-    this.#starting?.abort(new Error('started again'));
+    this.#starting?.abort();
     this.#starting = new AbortController();
     this.#writing = this.#publish('starting', patienceAtStart, this.#starting.signal);
   }
@@ -57,7 +57,7 @@ export class Publisher {
    */
   async end(context: RunContext, outcome: Outcome): Promise<void> {
     const { unitStates, stop } = context;
-    this.#starting?.abort(new Error('the run ends'));
+    this.#starting?.abort();
     await this.#writing;
     if (outcome === 'interrupted' || stop.signal.aborted || !isUp(unitStates.get(pacemaker))) return;
 

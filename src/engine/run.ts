@@ -17,19 +17,10 @@ import {
   type RunContext,
   type RunSettings,
 } from './context.ts';
-import {
-  endsWell,
-  exitCodeOf,
-  isRetriedAtBoot,
-  willRestart,
-  restartStatus,
-  Inquiry,
-  reportEvidence,
-  toSkip,
-  type Ending,
-} from './ending.ts';
+import { endsWell, exitCodeOf, isRetriedAtBoot, willRestart, restartStatus, toSkip, type Ending } from './ending.ts';
 import { wayOut, type EventSink, type SkipCause } from './event.ts';
 import type { Finding } from '../messages/findings.ts';
+import { Inquiry, reportEvidence } from './inquiry.ts';
 import { noticeShutdown, stopAtShutdown } from './job.ts';
 import { probesOf, type Probes } from './probes.ts';
 import { BootQueue } from './boot-queue.ts';
@@ -81,7 +72,7 @@ export async function run(request: RunRequest): Promise<RunResult> {
     context.emit({ type: 'run-ended', outcome, exitCode, reason, advice, ...held, ...(step && { step }) });
     return { ...ending, advice, exitCode };
   } finally {
-    finished.abort(new Error('the run is over'));
+    finished.abort();
   }
 }
 

@@ -19,7 +19,7 @@ import { scope, timedOut, within } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { messageOf } from '../lib/text.ts';
-import type { Obstacle } from '../messages/findings.ts';
+import type { Finding, Obstacle } from '../messages/findings.ts';
 import type { ReadinessLook } from '../services/readiness.ts';
 import { isUp, type UnitState } from '../systemd/systemd.ts';
 import { stateOf } from '../systemd/failures.ts';
@@ -151,7 +151,8 @@ export class Verification {
       node: this.#pacemakerLook?.node,
     };
     const signal = AbortSignal.any([stop.signal, finished]);
-    const obstacles = checks.some(failsTheRun) ? [] : await examiner.findObstacles(running, ports, signal);
+    const onNote = (finding: Finding): void => this.#context.emit({ type: 'finding', finding });
+    const obstacles = checks.some(failsTheRun) ? [] : await examiner.findObstacles(running, ports, signal, onNote);
     await this.#reportQuorum();
 
     // If systemd has restarted a service (Restart=) since it was ready, check its readiness again.

@@ -7,7 +7,7 @@ export function withDebugLog(commands: Commands): Commands {
   return {
     // Every `command:` runs outside, and a private file shows none of its arguments.
     run: (argv, options) =>
-      logProgram(options.outside ? argv.slice(0, 1) : argv, () => commands.run(argv, options), describeEnd),
+      logProgram(options.outside ? programOnly(argv) : argv, () => commands.run(argv, options), describeEnd),
     follow: (argv, line, signal) => logProgram(argv, () => commands.follow(argv, line, signal), withoutOutput),
   };
 }
@@ -29,6 +29,11 @@ export async function logProgram<Result>(
     logEnd('no result');
     throw error;
   }
+}
+
+/** If a file lacks its commas, the first word has the arguments too. */
+function programOnly([first = '']: readonly string[]): string[] {
+  return [first.replace(/[^\p{L}\p{N}_./+-].*/su, '')];
 }
 
 function describeEnd({ spawnError, timedOut, signal, exitCode }: CommandResult): string {

@@ -29,6 +29,7 @@ import { printable } from '../lib/terminal-text.ts';
 import { searchPath, type Program } from '../ports.ts';
 import type { Patience } from '../systemd/systemd.ts';
 import { isBootUnit } from './boot-unit.ts';
+import { runChildMuster } from './child-muster.ts';
 import { systemClock } from './clock.ts';
 import { hostCommands } from './commands.ts';
 import { hostFiles } from './files.ts';
@@ -67,6 +68,7 @@ export function createSystem(version: string) {
     notify: isService ? notify : undefined,
     giveSign,
     program: runningProgram,
+    runChecksInChild: runChildMuster,
     refuseSuspend(refused: () => void) {
       process.on('SIGTSTP', refused);
       return () => void process.off('SIGTSTP', refused);
@@ -203,9 +205,9 @@ export async function acquireLock(path: string, holder: string): Promise<Lock> {
 function protectEarlierLocks(folder: string): void {
   for (const path of [`${folder}/lock`, `${folder}/install.lock`]) {
     try {
-      if (lstatSync(path).isFile()) chmodSync(path, lockMode);
+      if (lstatSync(path, { throwIfNoEntry: false })?.isFile()) chmodSync(path, lockMode);
     } catch (error) {
-      // A missing file needs no protection, and a mode that cannot be changed must not keep the node down.
+      // A mode that cannot be changed must not keep the node down.
       logError(error);
     }
   }

@@ -176,13 +176,13 @@ async function checkAll(parts: readonly Condition[], combine: Combine, signal: A
   const checks = parts.map(async (each, index) => {
     try {
       seen[index] = await each.look(checking);
-      if (combine(seen).status === 'met') enough.abort(new Error('enough is known'));
+      if (combine(seen).status === 'met') enough.abort();
     } catch (error) {
       if (signal.aborted || !enough.signal.aborted) throw error;
     }
   });
 
-  await Promise.all(checks).finally(() => enough.abort(new Error('over')));
+  await Promise.all(checks).finally(() => enough.abort());
   signal.throwIfAborted();
   return combine(seen);
 }

@@ -165,7 +165,7 @@ export function sharedQuestion<Source extends object, Answer>(ask: Ask<Source, A
       return await untilAborted(question.answer, signal);
     } finally {
       question.waiting -= 1;
-      if (question.waiting === 0) question.finished.abort(new Error('nobody waits for it'));
+      if (question.waiting === 0) question.finished.abort();
     }
   };
 }

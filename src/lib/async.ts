@@ -4,6 +4,9 @@ import type { Milliseconds } from './duration.ts';
 
 export const timedOut: unique symbol = Symbol('timed out');
 
+/** One reason serves all timers, because each new error would cost a stack trace. */
+const settled = new Error('settled');
+
 /**
  * Resolves like `promise`, or with `timedOut` if `limit` passes first. Rejects if `signal` aborts first. Leaves no
  * timer and no listener behind.
@@ -32,7 +35,7 @@ export async function within<T>(
     return await Promise.race([promise, aborted.promise, late]);
   } finally {
     signal.removeEventListener('abort', onAbort);
-    timer.abort(new Error('settled'));
+    timer.abort(settled);
   }
 }
 
@@ -109,5 +112,5 @@ export function ignoreAbort(signal: AbortSignal): (error: unknown) => undefined 
 export function scope(...signals: AbortSignal[]): Disposable & { readonly signal: AbortSignal } {
   const own = new AbortController();
   const signal = signals.length === 0 ? own.signal : AbortSignal.any([...signals, own.signal]);
-  return { signal, [Symbol.dispose]: () => own.abort(new Error('no longer needed')) };
+  return { signal, [Symbol.dispose]: () => own.abort() };
 }

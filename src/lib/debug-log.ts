@@ -19,6 +19,10 @@ export function setDebugOutput(next: DebugOutput | undefined): void {
   output = next;
 }
 
+export function isDebugLogOn(): boolean {
+  return output !== undefined;
+}
+
 /** Takes a function, so that a log that is off costs no text. */
 export function debug(message: () => string): void {
   output?.write(printable(redact(message()).slice(0, longestLine)));

@@ -88,12 +88,12 @@ export function createStateFile({ files, folder, clock, pid, notice }: StateFile
     sink(event) {
       state = apply(state, event);
       if (event.type === 'run-started') offset = clock.now() - event.at;
-      if (event.type === 'run-ended') hurry.abort(new Error('the run has ended'));
+      if (event.type === 'run-ended') hurry.abort();
       dirty = true;
       writing ??= writeWhileDirty();
     },
     async close() {
-      hurry.abort(new Error('the state file is closed'));
+      hurry.abort();
       await writing;
     },
   };

@@ -33,6 +33,6 @@ export async function inTime<Seen>(
     const seen = await within(perform(bounded), patience, ports.clock, signal);
     return seen === timedOut ? undefined : seen;
   } finally {
-    enough.abort(new Error('the look is over'));
+    enough.abort();
   }
 }

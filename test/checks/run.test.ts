@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { findings, findingsByHand, prerequisiteFindings } from '../../src/checks/run.ts';
+import { findingsByHand, prerequisiteFindings } from '../../src/checks/run.ts';
 import { look as lookAt } from '../../src/checks/node-facts.ts';
 import { createVirtualClock } from '../harnesses/simulation/clock.ts';
 import { createVirtualCommands } from '../harnesses/simulation/commands.ts';
@@ -13,6 +13,7 @@ import { cases, safe, store } from './support/finding-cases.ts';
 import { config, files, node, programs } from './support/node.ts';
 import { peerCases } from './support/peer-cases.ts';
 import { rareCases } from './support/rare-cases.ts';
+import { findings } from './support/start-findings.ts';
 
 const clock = createVirtualClock();
 const tools = { clock, commands: createVirtualCommands(clock), signal: new AbortController().signal };

@@ -4,10 +4,11 @@ import { askCrmMon, askNodeName, type CrmView } from '../../cluster/crm-mon.ts';
 import type { Running } from '../../cluster/evidence.ts';
 import { fromOwnUsers } from '../../cluster/log-users.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../../cluster/units.ts';
-import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
+import { logError } from '../../lib/debug-log.ts';
 import { fullDisk, saveCib } from '../node/space.ts';
 import { timedOut, within } from '../../lib/async.ts';
-import type { Milliseconds } from '../../lib/duration.ts';
+import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
+import { messageOf } from '../../lib/text.ts';
 import type { Obstacle } from '../../messages/findings.ts';
 import type { Ports } from '../../ports.ts';
 import { isRemoteConnected } from '../../services/pacemaker-remote.ts';
@@ -17,7 +18,12 @@ import { examineResources, type Examined } from './resources/examine.ts';
 
 const timeout: Milliseconds = 2000;
 
-export const nothing: Examined = { obstacles: [], choices: [], failCounts: [] };
+const nothing: Examined = { obstacles: [], choices: [], failCounts: [] };
+
+export function unchecked(subject: string, error: unknown): Examined {
+  logError(error);
+  return { ...nothing, failures: [{ subject, results: [], failure: messageOf(error) }] };
+}
 
 export async function examineDisk({ units }: Running, ports: Ports, signal: AbortSignal): Promise<Examined> {
   const ask = async () => {
@@ -25,7 +31,8 @@ export async function examineDisk({ units }: Running, ports: Ports, signal: Abor
     return full.length > 0 || !units.includes(pacemaker) ? full : [await unsavedCib(ports, signal)];
   };
   const found = await within(ask(), 2 * timeout, ports.clock, signal);
-  return found === timedOut ? nothing : { ...nothing, obstacles: found.filter(one => one !== undefined) };
+  if (found === timedOut) throw new Error(`no answer within ${formatDuration(2 * timeout)}`);
+  return { ...nothing, obstacles: found.filter(one => one !== undefined) };
 }
 
 export async function examineRemoteNode(running: Running, ports: Ports, signal: AbortSignal): Promise<Examined> {
@@ -51,12 +58,18 @@ export async function examineCluster(running: Running, ports: Ports, signal: Abo
     return view;
   };
 
-  const ofPeers = await missingPeers({ view, askView }, ports, signal).catch(logErrorAndUse([]));
-  if (view === undefined || ofPeers.some(({ blocks }) => blocks)) return { ...nothing, obstacles: ofPeers };
+  const ofPeers = await missingPeers({ view, askView }, ports, signal).then(
+    (obstacles): Examined => ({ ...nothing, obstacles }),
+    (error: unknown) => unchecked('the peers', error),
+  );
+  if (view === undefined || ofPeers.obstacles.some(({ blocks }) => blocks)) return ofPeers;
   // A `ready:` of the file replaces the check that learns the name of this node.
   const node = running.node ?? (await askNodeName(ports, signal, timeout).catch(logError));
-  const examined = await examineResources({ ...running, view, node }, ports, signal).catch(logErrorAndUse(nothing));
-  return { ...examined, obstacles: [...ofPeers, ...examined.obstacles] };
+  const examined = await examineResources({ ...running, view, node }, ports, signal).catch((error: unknown) =>
+    unchecked('the resources', error),
+  );
+  const failures = [ofPeers, examined].flatMap(part => part.failures ?? []);
+  return { ...examined, obstacles: [...ofPeers.obstacles, ...examined.obstacles], failures };
 }
 
 /**

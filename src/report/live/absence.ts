@@ -28,7 +28,7 @@ export function followAbsence(units: readonly string[], ports: PointerPorts & { 
 
   const point = (fact: string) => (writing = writing.then(() => pointToMuster(fact, units, ports)));
   const withdraw = () => (writing = writing.then(() => removeLoginMessage(ports)));
-  const endWait = () => waiting.abort(new Error('the wait is over'));
+  const endWait = () => waiting.abort();
 
   ports.clock.sleep(quietTime, waiting.signal).then(() => point(waitsFact), ignoreAbort(waiting.signal));
 

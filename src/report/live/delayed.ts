@@ -41,7 +41,7 @@ export class Delayed {
 
   cancel(...keys: readonly string[]): void {
     for (const key of keys) {
-      this.#waiting.get(key)?.timer.abort(cancelled);
+      this.#waiting.get(key)?.timer.abort();
       this.#waiting.delete(key);
     }
   }
@@ -50,5 +50,3 @@ export class Delayed {
     for (const key of this.#waiting.keys()) this.cancel(key);
   }
 }
-
-const cancelled = new Error('the action is no longer wanted');

@@ -83,7 +83,7 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
     // Errors of the drawing loop are ignored, because neither a lost terminal nor closing the view may disturb the
     // cluster's start.
     drawing ??= run().catch(logError);
-    wake?.abort(new Error('something happened'));
+    wake?.abort();
   };
 
   return {
@@ -103,7 +103,7 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
       drawSoon();
     },
     async close() {
-      closing.abort(new Error('the live view is closed'));
+      closing.abort();
       await drawing;
       await opening.then(screen => draw(screen, false)).catch(logError);
     },

@@ -116,10 +116,10 @@ export function createStatusNotifier({ notify, clock, longest }: StatusNotifierO
       if (event.type === 'run-started') offset = clock.now() - event.at;
       changed = true;
       following ??= follow();
-      wake?.abort(new Error('something happened'));
+      wake?.abort();
     },
     async close() {
-      closing.abort(new Error('the run is over'));
+      closing.abort();
       await following;
     },
   };

@@ -11,7 +11,7 @@ import {
   isSleep,
   unitTimeouts,
 } from '../../../src/checks/file/delays.ts';
-import { findings } from '../../../src/checks/run.ts';
+import { findings } from '../support/start-findings.ts';
 import { plainService } from '../../support/unit-details.ts';
 import { factsWith } from '../support/looked.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { generatedDropIn, stopOrderTarget, stopOrderUnit } from '../../../src/gate/units.ts';
 import { cibPath } from '../../../src/cluster/cib.ts';
-import { findings } from '../../../src/checks/run.ts';
+import { findings } from '../support/start-findings.ts';
 import { look, type NodeFacts } from '../../../src/checks/node-facts.ts';
 import {
   checkStopAfterPacemaker,

@@ -50,6 +50,7 @@ function commandLine(changes: Partial<System> = {}, node = machine()) {
       absolute: path => path,
       folders: () => ({ runtime: '/run/muster', boots: '/var/lib/muster/boots' }),
       tellConsole: unexpected,
+      runChecksInChild: unexpected,
       notify: undefined,
       giveSign: () => undefined,
       lock: path => Promise.resolve({ acquired: true, release: () => void released.push(path) }),

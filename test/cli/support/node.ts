@@ -1,4 +1,5 @@
 /** A whole node in memory with the command line on it: daemons, files, records and the lock, in virtual time. */
+import { runChecks } from '../../../src/checks/start-checks.ts';
 import type { CliContext, System } from '../../../src/cli/context.ts';
 import { runCli } from '../../../src/cli/program.ts';
 import type { Files, Ports } from '../../../src/ports.ts';
@@ -102,6 +103,9 @@ export function node({ system: changed, console, tree, own, ...options }: NodeOp
     },
     tellConsole: () => Promise.resolve(),
     notify: undefined,
+    // The copy proves that the request can pass to a real child process.
+    runChecksInChild: (request, onChecked, signal) =>
+      runChecks(structuredClone(request), { ...systemFor(pid).host, systemd: world.systemd }, onChecked, signal),
     giveSign: () => undefined,
     program: () => ({ form: 'bundle', bundle: '/opt/muster/muster.mjs', runtime: '/opt/node/bin/node' }),
     stopOnSignals: stop => {

@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { createEmitter } from '../../../src/engine/context.ts';
 import type { RunEvent } from '../../../src/engine/event.ts';
-import type { Finding } from '../../../src/messages/findings.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { event, polled, unit } from '../support/needs.ts';
 import { schedules } from '../support/schedule.ts';
@@ -196,47 +195,6 @@ describe('the bus goes away', () => {
       signalDelay: '20ms',
       needs: { a: unit('met 3s') },
       comes: ['3.02s start corosync', '3.34s start pacemaker', '3.34s start pcsd', '5.34s ready 0'],
-    },
-  ]);
-});
-
-describe('findings', () => {
-  const finding: Finding = {
-    code: 'autostart',
-    severity: 'warning',
-    message: 'corosync is enabled',
-    remedy: 'muster install',
-  };
-  schedules([
-    {
-      title: 'are told',
-      findings: () => Promise.resolve([finding]),
-      needs: { a: event('met 1s') },
-      comes: bringsUp('1s'),
-      tells: ['finding 0s'],
-    },
-    {
-      title: 'that take their time do not hold up the start',
-      findings: ({ host }) => host.clock.sleep(2500, new AbortController().signal).then(() => [finding]),
-      comes: [...starts, '2.5s ready 0'],
-      tells: ['finding 2.5s'],
-    },
-    {
-      title: 'that hang are given up after 5 s',
-      findings: () => new Promise(() => undefined),
-      comes: [...starts, '5s ready 0'],
-    },
-    {
-      title: 'that cannot be looked for are left out',
-      findings: () => Promise.reject(new Error('no')),
-      comes: bringsUp('0s'),
-    },
-    {
-      title: 'that throw are left out',
-      findings: () => {
-        throw new Error('no');
-      },
-      comes: bringsUp('0s'),
     },
   ]);
 });

@@ -1,4 +1,5 @@
 /** Gathers the facts from which muster judges the resources. It calls no cluster tool unless crm_mon shows a problem. */
+import type { Checked } from '../../result.ts';
 import { askAgentOutput } from '../../../cluster/agent-output.ts';
 import { askCrmMon, type CrmView, type FailCount } from '../../../cluster/crm-mon.ts';
 import type { LogPorts } from '../../../cluster/logs.ts';
@@ -19,6 +20,8 @@ export interface Examined {
   readonly failCounts: readonly FailCount[];
   /** The node that coordinates the cluster that this one has joined. */
   readonly dc?: string | undefined;
+  /** The checks that gave no answer. */
+  readonly failures?: readonly Checked[];
 }
 
 type ExaminePorts = LogPorts & Pick<Ports, 'clock'> & { readonly systemd: Pick<Ports['systemd'], 'list'> };

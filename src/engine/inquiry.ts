@@ -1,0 +1,133 @@
+/** Asks for the advice of a run. Advice that throws or hangs costs only itself, and leaves a note in the report. */
+import { pacemaker } from '../cluster/units.ts';
+import { ignoreAbort, scope, timedOut, within } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
+import { formatDuration, type Milliseconds } from '../lib/duration.ts';
+import { messageOf } from '../lib/text.ts';
+import type { Finding } from '../messages/findings.ts';
+import { notChecked } from '../messages/not-checked.ts';
+import { isUp } from '../systemd/systemd.ts';
+import { unitsOf, type RunContext } from './context.ts';
+import { stopFirst, type Ending } from './ending.ts';
+
+const adviceTimeout: Milliseconds = 5000;
+/** The checks of the set-up have shorter limits of their own. */
+const findingsTimeout: Milliseconds = 45_000;
+
+/**
+ * Checks the node's set-up and diagnoses a failed start, both in the background. Each runs only once, never rejects,
+ * and does not change the outcome.
+ */
+export class Inquiry {
+  readonly #context: RunContext;
+  #findings: Promise<readonly Finding[]> | undefined;
+  #diagnosis: Promise<Partial<Ending>> | undefined;
+
+  constructor(context: RunContext) {
+    this.#context = context;
+  }
+
+  /** Checks the node's set-up and reports its problems. */
+  findings(): Promise<readonly Finding[]> {
+    return (this.#findings ??= reportFindings(this.#context));
+  }
+
+  /**
+   * Resolves like `step`, and begins the checks of the set-up if it takes longer than `delay`. They would slow a quick
+   * step down, but they may explain a slow one.
+   */
+  async checkIfSlow<Result>(step: Promise<Result>, delay: Milliseconds): Promise<Result> {
+    using timer = scope();
+    void this.#context.ports.clock.sleep(delay, timer.signal).then(() => this.findings(), ignoreAbort(timer.signal));
+    return await step;
+  }
+
+  /**
+   * Looks for the cause of a failed start, and resolves with advice for that cause if it finds one. Call it as soon as
+   * the start has failed.
+   */
+  diagnose(ending: Ending): Promise<Partial<Ending>> {
+    return (this.#diagnosis ??= diagnose(this.#context, ending));
+  }
+}
+
+/** Reports what else this node knows about its trouble. Never rejects. */
+export async function reportEvidence(
+  context: RunContext,
+  { outcome, lostSystemd, obstacles = [] }: Ending,
+): Promise<void> {
+  const { examiner, config, ports, stop, emit } = context;
+  if (!examiner.findEvidence || stop.signal.aborted || lostSystemd || outcome === 'held') return;
+  const hasProblem = outcome !== 'ready' || obstacles.length > 0;
+  const ask = async () => examiner.findEvidence?.(config, hasProblem, ports);
+  const found = await askSafely(context, 'earlier crashes and failed units', ask);
+  for (const finding of found ?? []) emit({ type: 'finding', finding });
+}
+
+async function reportFindings(context: RunContext): Promise<readonly Finding[]> {
+  const { findings, progress, stop, emit } = context;
+  if (!findings || stop.signal.aborted) return [];
+  const found = await askSafely(context, 'the set-up of this node', () => findings(progress.facts), findingsTimeout);
+  for (const finding of found ?? []) emit({ type: 'finding', finding });
+  return found ?? [];
+}
+
+async function askSafely<Answer>(
+  { ports, stop, finished, emit }: RunContext,
+  subject: string,
+  ask: () => Promise<Answer>,
+  timeout = adviceTimeout,
+): Promise<Answer | undefined> {
+  const signal = AbortSignal.any([stop.signal, finished]);
+  try {
+    const answer = await within(ask(), timeout, ports.clock, signal);
+    if (answer === timedOut) throw new Error(`no answer within ${formatDuration(timeout)}`);
+    return answer;
+  } catch (error) {
+    logError(error);
+    if (!signal.aborted)
+      emit({ type: 'finding', finding: notChecked(`not checked: ${subject} (${messageOf(error)})`) });
+    return undefined;
+  }
+}
+
+/**
+ * Finds and reports why a service or the check of corosync.conf has failed. Returns better advice if the cause is
+ * known.
+ */
+async function diagnose(context: RunContext, ending: Ending): Promise<Partial<Ending>> {
+  const { config, ports, examiner, unitStates } = context;
+  const culprit = stackCulprit(context, ending);
+  if (culprit === undefined) return {};
+
+  using asking = scope(context.stop.signal, context.finished);
+  const { reason, reasonCode, rerunCommand = 'muster up' } = ending;
+  const question = { reason, reasonCode, culprit, services: unitsOf(config), since: context.beganAt };
+  const ask = () => examiner.diagnose(ports, question, asking.signal);
+  const found = await askSafely(context, 'the cause of the failure', ask);
+  if (found === undefined) return {};
+  context.emit({ type: 'diagnosis', diagnosis: found.diagnosis });
+  if (!found.repair) return {};
+
+  const { remedy: advice, rerun } = found.repair;
+  // Some causes, such as a lack of quorum, need no `muster up` after the fix. Still advise that command if a required
+  // service is down, because nothing else starts it.
+  const isLeftDown = config.services.some(one => one.required && !one.evenIfHeld && !isUp(unitStates.get(one.unit)));
+  if (rerun === 'none') return { advice, rerunCommand: isLeftDown ? 'muster up' : undefined };
+  return { advice, rerunCommand: rerun === 'restart' && isUp(unitStates.get(pacemaker)) ? stopFirst : rerunCommand };
+}
+
+/**
+ * Returns what to diagnose: the failed service, `corosync-config`, or an empty string if systemd itself failed. Returns
+ * undefined if the reason is already clear, as with a missing disk or a node that is kept out.
+ */
+function stackCulprit(
+  { config, dryRun }: RunContext,
+  { outcome, culprit = '', lostSystemd }: Ending,
+): string | undefined {
+  if (dryRun || !['failed', 'broken', 'late'].includes(outcome)) return undefined;
+  if (unitsOf(config).includes(culprit)) return culprit;
+  const kind = config.prerequisites.find(({ name }) => name === culprit)?.spec.kind;
+  if (kind === 'corosync-config') return kind;
+  return outcome === 'failed' || lostSystemd ? '' : undefined;
+}
