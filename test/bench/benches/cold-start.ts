@@ -55,7 +55,7 @@ export const coldStart: Bench = {
     return {
       series: turns.all(active, fromCorosync, ready, gap),
       checks: [
-        beside('command -> all active', active, 1.15),
+        beside('command -> all active', active, 1.12),
         beside('corosync requested -> all active', fromCorosync),
         beside('corosync active -> pacemaker requested', gap),
         beside('command -> all ready', ready),

@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inTurn, type Bench, type Measured, type Scale } from '../bench.ts';
-import { pairedDifference } from '../figures.ts';
+import { pairedDifference, ratio } from '../figures.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import type { UnitFacts } from '../../harnesses/lab/unit-facts.ts';
 import { addStorage, site } from '../support/cluster-node.ts';
 import { program } from '../support/programs.ts';
 
-const budget = 1_000;
+const budget = { laterMs: 1_000, times: 1.4 };
 /** Longer than a boot of an idle machine. A question to systemd before its end would delay it. */
 const quietFor = 5_000;
 
@@ -38,9 +38,19 @@ async function compare(title: string, services: readonly string[], scale: Scale)
     muster: async () => ({ [figure]: await timeToTarget(own) }),
     'systemctl enable': async () => ({ [figure]: await timeToTarget(enabled) }),
   });
-  const value = pairedDifference(turns.of('muster', figure), turns.of('systemctl enable', figure));
-  const what = `later than systemctl enable, ${title}`;
-  return { series: turns.all(), checks: [{ what, value, unit: 'ms', atMost: budget }] };
+  const times = [turns.of('muster', figure), turns.of('systemctl enable', figure)] as const;
+  return {
+    series: turns.all(),
+    checks: [
+      {
+        what: `later than systemctl enable, ${title}`,
+        value: pairedDifference(...times),
+        unit: 'ms',
+        atMost: budget.laterMs,
+      },
+      { what: `beside systemctl enable, ${title}`, value: ratio(...times), unit: 'times', atMost: budget.times },
+    ],
+  };
 }
 
 async function setUp(node: LabNode, services: readonly string[], install?: readonly string[]): Promise<void> {

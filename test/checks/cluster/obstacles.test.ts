@@ -209,6 +209,21 @@ function obstaclesOn({ world }: CliNode, daemon: string): Promise<Obstacle[]> {
   return world.host.clock.run(findObstacles(running, world.ports, new AbortController().signal));
 }
 
+test.each([
+  ['throws', () => Promise.reject(new TypeError('bad')), 'bad'],
+  ['hangs', () => new Promise<never>(() => undefined), 'no answer within 4s'],
+])('a check of the running node that %s leaves a note, and no obstacle', async (_, run, reason) => {
+  const { ports, host } = among([], {}).world;
+  const faulty = { ...ports, commands: { ...ports.commands, run } };
+  const notes: string[] = [];
+  const running = { units: ['pacemaker.service'], view: undefined };
+
+  const asking = findObstacles(running, faulty, new AbortController().signal, note => notes.push(note.message));
+
+  expect(await host.clock.run(asking)).toEqual([]);
+  expect(notes).toEqual([`not checked: the disk of the daemons (${reason})`]);
+});
+
 describe('the configuration of pacemaker', () => {
   function withEpochs(log: string, saved: number | undefined, live: number): CliNode {
     const one = among([], {});
