@@ -5,7 +5,7 @@
 import { isClusterDisabled } from '../gate/enabled.ts';
 import { keepClusterDown } from '../gate/parking.ts';
 import { removeLoginMessage } from '../gate/pointers.ts';
-import { giveSignsOfLife } from '../gate/signs-of-life.ts';
+import { giveSignsOfLife, type GateProbe } from '../gate/signs-of-life.ts';
 import { bootUnit } from '../gate/units.ts';
 import { enableCluster, forThisNode } from '../cluster/remedies.ts';
 import type { Config } from '../config/config.ts';
@@ -18,14 +18,20 @@ import type { Ports } from '../ports.ts';
 import { load } from '../status/node-files.ts';
 import type { Operator } from './operator.ts';
 
+export interface Heartbeat extends Disposable {
+  /** From this call on, heartbeats also depend on the gate's loop. */
+  readonly watchGate: (probe: GateProbe) => void;
+}
+
 /**
  * At boot, sends heartbeats until the returned object is disposed of. They keep muster-fallback.service from starting
  * the cluster itself.
  */
-export function signsOfLife(caller: Operator, ports: Ports): Disposable {
+export function signsOfLife(caller: Operator, ports: Ports): Heartbeat {
+  let probeGate: GateProbe = () => Promise.resolve();
   const living = scope();
-  if (caller.atBoot) void giveSignsOfLife(caller.system.giveSign, ports, living.signal);
-  return living;
+  if (caller.atBoot) void giveSignsOfLife(caller.system.giveSign, ports, living.signal, () => probeGate());
+  return { watchGate: probe => void (probeGate = probe), [Symbol.dispose]: () => living[Symbol.dispose]() };
 }
 
 /**

@@ -2,8 +2,8 @@
  * Writes the heartbeat file for the script units/muster-fallback, which starts the cluster if muster cannot. The file
  * has one line: a status word, a counter and the systemd invocation id of muster.service.
  */
-import { timedOut, within } from '../lib/async.ts';
-import { logErrorAndUse } from '../lib/debug-log.ts';
+import { timedOut, untilAborted, within } from '../lib/async.ts';
+import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { runFolder } from './units.ts';
@@ -11,7 +11,7 @@ import { runFolder } from './units.ts';
 export const lifePath = `${runFolder}/life`;
 
 /**
- * `alive` means that muster runs and systemd answers it. `unable` means that muster runs, but cannot reach systemd.
+ * `alive` means that muster can do its work. `unable` means that muster runs, but cannot reach systemd.
  * `again` means that this attempt is over, and systemd starts the next one. `ended` means that muster has started the
  * cluster, or has stopped trying.
  */
@@ -30,17 +30,39 @@ export function signLine(sign: Sign, number: number, invocationId: string): stri
  */
 const firstAfter: Milliseconds = 3000;
 const every: Milliseconds = 5000;
+/** One step of the gate may take this long, because it may park hundreds of units on a busy machine. */
+const gatePatience: Milliseconds = 60_000;
+
+/** Resolves once the gate's loop has finished the steps that it has begun. */
+export type GateProbe = () => Promise<unknown>;
 
 /**
- * Writes a heartbeat for muster-fallback.service every 5 seconds, which says whether systemd answers. Resolves when
- * `signal` aborts.
+ * Writes a heartbeat for muster-fallback.service every 5 seconds, which says whether systemd answers. It leaves out
+ * `alive` while muster's own files or the gate's loop are stuck. Resolves when `signal` aborts.
  */
-export async function giveSignsOfLife(give: GiveSign, { clock, systemd }: Ports, signal: AbortSignal): Promise<void> {
+export async function giveSignsOfLife(
+  give: GiveSign,
+  { clock, files, systemd }: Ports,
+  signal: AbortSignal,
+  probeGate: GateProbe = () => Promise.resolve(),
+): Promise<void> {
   const ask = (): Promise<Sign> => systemd.systemState().then(() => 'alive', logErrorAndUse<Sign>('unable'));
 
-  const giveUnlessOver = (sign: Sign) => {
+  let probedAt: Milliseconds | undefined;
+  const isGateStuck = (): boolean => {
+    if (probedAt !== undefined) return clock.now() - probedAt > gatePatience;
+    probedAt = clock.now();
+    void probeGate()
+      .catch(logError)
+      .then(() => (probedAt = undefined));
+    return false;
+  };
+
+  const giveUnlessStuck = async (sign: Sign): Promise<void> => {
+    // This call has no time limit, so a busy machine only delays the sign. Even an error proves that file calls return.
+    await untilAborted(files.type(runFolder).catch(logError), signal);
     signal.throwIfAborted();
-    give(sign);
+    if (sign !== 'alive' || !isGateStuck()) give(sign);
   };
 
   try {
@@ -49,11 +71,11 @@ export async function giveSignsOfLife(give: GiveSign, { clock, systemd }: Ports,
     // If systemd has not answered muster's first query by now, write `unable` (muster cannot reach systemd) to the
     // heartbeat file. Later queries get more time, so that D-Bus can restart.
     const answer = await within(first, 1, clock, signal);
-    giveUnlessOver(answer === timedOut ? 'unable' : answer);
+    await giveUnlessStuck(answer === timedOut ? 'unable' : answer);
 
     for (;;) {
       await clock.sleep(every, signal);
-      giveUnlessOver(await ask());
+      await giveUnlessStuck(await ask());
     }
   } catch (error) {
     if (!signal.aborted) throw error;

@@ -3,8 +3,11 @@ import { giveSignsOfLife, signLine } from '../../src/gate/signs-of-life.ts';
 import { seconds } from '../engine/support/times.ts';
 import { createWorld } from '../engine/support/world.ts';
 
+/** How long each file call and each step of the gate takes. */
+type Delays = Readonly<{ files?: number; gate?: number }>;
+
 /** The signs until `end`, with a bus that is away between the two times. */
-async function signsUntil(end: number, [from, to]: readonly number[] = []): Promise<string[]> {
+async function signsUntil(end: number, [from, to]: readonly number[] = [], delays: Delays = {}): Promise<string[]> {
   const { ports, systemd, host } = createWorld({ needs: {}, daemons: {}, units: [], cluster: {}, cmdline: '' });
   const { clock } = host;
   const signs: string[] = [];
@@ -13,7 +16,18 @@ async function signsUntil(end: number, [from, to]: readonly number[] = []): Prom
   else if (from !== undefined) clock.schedule(from, () => systemd.loseBus());
   if (to !== undefined) clock.schedule(to, () => systemd.restoreBus());
   clock.schedule(end, () => over.abort(new Error('the run is over')));
-  await clock.run(giveSignsOfLife(sign => void signs.push(`${seconds(clock.now())} ${sign}`), ports, over.signal));
+  const pause = async (duration?: number): Promise<undefined> => {
+    if (duration !== undefined) await clock.sleep(duration, over.signal);
+  };
+  const files = { ...ports.files, type: () => pause(delays.files) };
+  await clock.run(
+    giveSignsOfLife(
+      sign => void signs.push(`${seconds(clock.now())} ${sign}`),
+      { ...ports, files },
+      over.signal,
+      () => pause(delays.gate),
+    ),
+  );
   return signs;
 }
 
@@ -36,6 +50,23 @@ test('a bus that has answered gets its usual time to come back', async () => {
 
 test('an answer that comes after the end gives no sign, which would replace the last one', async () => {
   expect(await signsUntil(9000, [4000, 10_000])).toEqual(['3s alive']);
+});
+
+test('no sign comes while the file calls of muster are stuck', async () => {
+  expect(await signsUntil(300_000, [], { files: 200_000 })).toHaveLength(1);
+});
+
+test('slow file calls only delay the signs', async () => {
+  expect(await signsUntil(30_000, [], { files: 10_000 })).toEqual(['13s alive', '28s alive']);
+});
+
+test('the signs stop a minute after the gate got stuck, and return with it', async () => {
+  const signs = await signsUntil(205_000, [], { gate: 199_000 });
+  expect(signs.slice(-2)).toEqual([`${seconds(63_000)} alive`, `${seconds(203_000)} alive`]);
+});
+
+test('slow steps of the gate cost no sign', async () => {
+  expect(await signsUntil(300_000, [], { gate: 59_000 })).toEqual(await signsUntil(300_000));
 });
 
 test('a line has three words, also without an id', () => {
