@@ -5,6 +5,7 @@ import { isatty } from 'node:tty';
 import { runCli } from './cli/program.ts';
 import type { CliContext, Console } from './cli/context.ts';
 import { restartStatus } from './engine/ending.ts';
+import { endChildren } from './host/commands.ts';
 import { createSystem } from './host/system.ts';
 import { unblockedOutput, type Output } from './host/unblocked-output.ts';
 import { setDebugOutput } from './lib/debug-log.ts';
@@ -17,10 +18,7 @@ import { labelled } from './messages/catalogue.ts';
 declare const MUSTER_VERSION: string | undefined;
 const version = typeof MUSTER_VERSION === 'string' ? MUSTER_VERSION : '0.0.0-source';
 
-/**
- * The size of Node's thread pool. Each check of a hanging mount blocks one thread, so the default of four would soon be
- * used up. More threads cost nothing.
- */
+/** The size of Node's thread pool. Name lookups get half of it, so the default of four would allow only two at a time. */
 const threads = '16';
 
 /** Runs the command line that this process was started with, and ends the process. */
@@ -52,6 +50,7 @@ export async function runProcess(): Promise<void> {
     return context.system.identity().trigger === 'boot' ? restartStatus : 1;
   });
 
+  await endChildren();
   // muster flushes its output and then exits explicitly, because a handle that was left open must not hold up a boot.
   await progress?.drained();
   const end = () => process.stderr.write('', () => exit(written ? exitCode : exitCode || 1));
@@ -83,7 +82,7 @@ function startDebugLog({ environment, err, errIsJournal }: Console): void {
 }
 
 /**
- * Ends the process even if a thread is stuck, for example on a dead NFS server. `process.exit` would wait for that
+ * Ends the process even if a thread is stuck, for example on a dead name server. `process.exit` would wait for that
  * thread, so muster then uses `execve` to become a shell that exits with `code`.
  */
 function exit(code: number): void {

@@ -5,14 +5,17 @@
 import { userInfo } from 'node:os';
 import type { Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
-import { timedOut, within } from '../lib/async.ts';
+import { ignoreAbort, timedOut, within } from '../lib/async.ts';
 import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { searchPath, type CommandOptions, type CommandResult, type Commands } from '../ports.ts';
 import { isInSandbox } from './boot-unit.ts';
 import { longestTimer, systemClock } from './clock.ts';
-import { withDebugLog } from './logged-commands.ts';
-import { throughShell, withStartProblem } from './through-shell.ts';
+import { describeEnd, logProgram, withDebugLog } from './logged-commands.ts';
+import { currentMounts } from './mounts.ts';
+import { remoteSearchFolders } from './search-path.ts';
+import { canMakeScope, findSurvivors, hasStuckProcess, keyOf, scopeArgv, unitPrefix } from './stuck-processes.ts';
+import { executed, throughShell, withStartProblem } from './through-shell.ts';
 
 const defaultMaxOutput = 1024 * 1024;
 /** The time that a killed command gets to die, and that an ended command gets to empty its pipes. */
@@ -23,28 +26,38 @@ const killed = { signal: 'SIGKILL', timedOut: true };
 
 type TextListener = (text: string) => void;
 
+interface RunOptions extends CommandOptions {
+  /** The name under which muster records the program if it cannot be killed. */
+  readonly key?: string;
+  readonly encoding?: BufferEncoding;
+  readonly line?: TextListener;
+}
+
 /**
  * Returns the environment variables for every program that muster runs. None is inherited from muster, because a check
  * must give the same answer by hand and at boot.
  */
-const environment = () => ({
-  PATH: searchPath.join(':'),
+const environment = (folders = searchPath) => ({
+  PATH: folders.join(':'),
   LANG: 'C.UTF-8',
   HOME: userInfo().homedir,
 });
 
 export const hostCommands: Commands = withDebugLog({
   async run(argv, options) {
-    if (options.outside !== true) return runHere(argv, options);
+    // The key changes with the mounts, because a program that is stuck on a detached mount may work on the new one.
+    const remoteMounts = currentMounts().filter(({ backing }) => backing === 'remote');
+    const keyed = { ...options, key: keyOf([...argv, ...remoteMounts.map(({ id }) => id)]) };
+    if (options.outside !== true) return runUnlessStuck(runHere, argv, keyed);
     // At boot, systemd-run runs the program outside the sandbox of muster.service, and from a terminal muster runs it
     // directly. Both ways go through /bin/sh with the same PATH, so both find the same program.
     const run = isInSandbox() ? runOutside : runHere;
-    return withStartProblem(await run(throughShell(argv, environment()), options));
+    return withStartProblem(await runUnlessStuck(run, throughShell(argv, environment()), keyed));
   },
 
   async follow(argv, line, signal) {
     const notRun: CommandResult = { ...empty, spawnError: 'ABORTED' };
-    const end = await runHere(argv, { timeout: Infinity, signal, maxOutput: 4096 }, line).catch(logErrorAndUse(notRun));
+    const end = await runHere(argv, { timeout: Infinity, signal, maxOutput: 4096, line }).catch(logErrorAndUse(notRun));
     if (signal.aborted) return 'aborted';
     if (end.spawnError !== undefined) return `could not be started (${end.spawnError})`;
     const how = end.signal === undefined ? `exit ${end.exitCode ?? '?'}` : `killed by ${end.signal}`;
@@ -52,14 +65,87 @@ export const hostCommands: Commands = withDebugLog({
   },
 });
 
-async function runHere(argv: readonly string[], options: CommandOptions, line?: TextListener): Promise<CommandResult> {
-  const { timeout, signal, maxOutput = defaultMaxOutput } = options;
+const fileTools = new Map<AbortController, Promise<unknown>>();
+const survivorSearches = new Set<Promise<void>>();
+let isExiting = false;
+
+/** Runs a tool that reads the mount with this id. Its output comes as latin1, which keeps every byte. */
+export async function runFileTool(
+  argv: readonly string[],
+  mountId: string,
+  timeout: Milliseconds,
+): Promise<CommandResult> {
+  if (isExiting) return { ...empty, spawnError: 'ABORTED' };
+  const abort = new AbortController();
+  const options = {
+    timeout,
+    signal: abort.signal,
+    key: keyOf([mountId]),
+    maxOutput: Infinity,
+    encoding: 'latin1',
+  } as const;
+  // `timeout` ends the tool even if muster is killed, as by a monitoring agent that has lost its patience.
+  const limited = ['timeout', '--signal=KILL', `${(2 * timeout) / 1000}`, ...argv];
+  const running = logProgram(argv, () => runUnlessStuck(runHere, limited, options), describeEnd);
+  fileTools.set(abort, running);
+  return running.finally(() => fileTools.delete(abort));
+}
+
+/** Call this before muster exits. It kills the tools that still read a mount, and hands over what cannot be killed. */
+export async function endChildren(): Promise<void> {
+  isExiting = true;
+  for (const abort of fileTools.keys()) abort.abort();
+  await Promise.allSettled(fileTools.values());
+  await Promise.all(survivorSearches);
+}
+
+const stuckPollInterval: Milliseconds = 500;
+
+/** If an earlier run of the program could not be killed, this one spends its time waiting for that to end. */
+async function runUnlessStuck(
+  run: typeof runHere,
+  argv: readonly string[],
+  options: RunOptions & { readonly key: string },
+): Promise<CommandResult> {
+  const deadline = systemClock.now() + options.timeout;
+  let { timeout } = options;
+  while (hasStuckProcess(options.key)) {
+    await systemClock.sleep(Math.min(timeout, stuckPollInterval), options.signal);
+    timeout = Math.floor(deadline - systemClock.now());
+    if (timeout <= 0) return { ...empty, ...killed };
+  }
+  return run(argv, { ...options, timeout });
+}
+
+function handOverSurvivors(key: string, group: number): void {
+  const handOver = async (): Promise<void> => {
+    const pids = await findSurvivors(key, group);
+    if (pids.length === 0 || !canMakeScope()) return;
+    await hostCommands.run(scopeArgv(key, pids), { timeout: 10_000, signal: new AbortController().signal });
+  };
+  const search: Promise<void> = handOver()
+    .catch(logError)
+    .finally(() => survivorSearches.delete(search));
+  survivorSearches.add(search);
+}
+
+/** Node blocks until the program is found and loaded. So a shell does the search if that may reach a server. */
+async function runHere(argv: readonly string[], options: RunOptions): Promise<CommandResult> {
+  const remote = await remoteSearchFolders();
+  if (remote.length === 0) return runChild(argv, searchPath, options);
+  const local = searchPath.filter(folder => !remote.includes(folder));
+  const result = await runChild(executed(argv), [...local, ...remote], options);
+  return options.outside ? result : withStartProblem(result);
+}
+
+async function runChild(argv: readonly string[], folders: string[], options: RunOptions): Promise<CommandResult> {
+  const { timeout, signal, maxOutput = defaultMaxOutput, key, encoding, line } = options;
   const { execa } = await import('execa');
   signal.throwIfAborted();
 
   const subprocess = execa(argv[0] ?? '', argv.slice(1), {
     cwd: '/',
-    env: environment(),
+    env: environment(folders),
     extendEnv: false,
     stdin: options.input === undefined ? 'ignore' : Buffer.from(options.input),
     // execa's `timeout` takes whole milliseconds only, and 0 means no limit.
@@ -97,13 +183,18 @@ async function runHere(argv: readonly string[], options: CommandOptions, line?: 
 
   // execa waits for the command to exit, which never happens if it is stuck in the kernel. So muster applies a time
   // limit of its own.
-  const end = await within(subprocess, timeout + grace, systemClock, signal).finally(letGo);
-  const how = end === timedOut || end.timedOut ? killed : { exitCode: end.exitCode, signal: end.signal };
-  return { ...noEnd, ...how, stdout: stdout(), stderr: stderr() };
+  const end = await within(subprocess, timeout + grace, systemClock, signal)
+    .catch(ignoreAbort(signal))
+    .finally(letGo);
+  const isKilled = end === undefined || end === timedOut || end.timedOut;
+  if (isKilled && key !== undefined) handOverSurvivors(key, subprocess.pid);
+  if (end === undefined) signal.throwIfAborted();
+  const how = isKilled ? killed : { exitCode: end.exitCode, signal: end.signal };
+  return { ...noEnd, ...how, stdout: stdout().toString(encoding), stderr: stderr().toString() };
 }
 
 /** Keeps the first `limit` bytes of a stream, and passes every line to `line`. */
-function collect(stream: Readable, limit: number, line: TextListener | undefined): () => string {
+function collect(stream: Readable, limit: number, line: TextListener | undefined): () => Buffer {
   const split = line && createLineSplitter(line);
   const decoder = new StringDecoder();
   const kept: Buffer[] = [];
@@ -113,7 +204,7 @@ function collect(stream: Readable, limit: number, line: TextListener | undefined
     size += chunk.length;
     split?.(decoder.write(chunk));
   });
-  return () => Buffer.concat(kept).toString();
+  return () => Buffer.concat(kept);
 }
 
 /**
@@ -154,13 +245,13 @@ let units = 0;
  * tried by hand. systemd-run passes on the program's output and reports how it ended. Each call makes systemd start a
  * unit, so frequent checks such as crm_mon do not use this function.
  */
-async function runOutside(argv: readonly string[], options: CommandOptions): Promise<CommandResult> {
-  const { timeout, signal, maxOutput = defaultMaxOutput } = options;
+async function runOutside(argv: readonly string[], options: RunOptions): Promise<CommandResult> {
+  const { timeout, signal, maxOutput = defaultMaxOutput, key = '' } = options;
   signal.throwIfAborted();
   units += 1;
   // The name of the transient unit includes muster's process id, so that it cannot clash with a unit left by an earlier
   // muster process.
-  const unit = `muster-look-${process.pid}-${units}.service`;
+  const unit = `${unitPrefix(key)}${process.pid}-${units}.service`;
 
   const kill = (): void => {
     const limits = { timeout: patienceForSystemd, signal: new AbortController().signal };

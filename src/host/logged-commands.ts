@@ -31,7 +31,7 @@ export async function logProgram<Result>(
   }
 }
 
-function describeEnd({ spawnError, timedOut, signal, exitCode }: CommandResult): string {
+export function describeEnd({ spawnError, timedOut, signal, exitCode }: CommandResult): string {
   // Only a code is safe, because systemd-run may quote an argument in its refusal.
   if (spawnError !== undefined) return /^E[A-Z]+$/.test(spawnError) ? `not run (${spawnError})` : 'not run';
   if (timedOut) return 'timed out';

@@ -2,18 +2,20 @@
  * Implements the `Network` interface on the real network: connections, name lookups and HTTP. Each failure carries a
  * readable reason, such as "connection refused".
  */
-import { lookup, Resolver } from 'node:dns/promises';
+import { Resolver } from 'node:dns/promises';
 import { readFileSync } from 'node:fs';
 import type { ClientRequest } from 'node:http';
-import { connect, isIP, type NetConnectOpts, type Socket } from 'node:net';
+import { connect, isIP, type LookupFunction, type NetConnectOpts, type Socket } from 'node:net';
 import type * as Tls from 'node:tls';
-import { ignoreAbort, untilAborted } from '../lib/async.ts';
-import { logError, logErrorAndUse } from '../lib/debug-log.ts';
+import { ignoreAbort, scope, untilAborted } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isBlind } from '../lib/reason-code.ts';
 import { messageOf } from '../lib/text.ts';
 import type { Connection, HttpAnswer, HttpFailure, NameAnswer, NameQuery, Network, NetworkFailure } from '../ports.ts';
 import { codeOf } from './error-code.ts';
+import { ensureResponsive } from './file-access.ts';
+import { findAddresses } from './name-lookup.ts';
 
 /**
  * muster tries to connect to at most this many addresses of a host name. A name with more addresses does not stand for
@@ -23,9 +25,7 @@ const mostAddresses = 16;
 
 export const hostNetwork: Network = {
   connect: (to, timeout, signal) =>
-    limited(timeout, signal, limit =>
-      'path' in to ? tryOne({ path: to.path }, to.path, limit) : tryHost(to.host, to.port, limit),
-    ),
+    limited(timeout, signal, limit => ('path' in to ? trySocket(to.path, limit) : tryHost(to.host, to.port, limit))),
   async knock({ address, port, from, every }, timeout, signal) {
     const { createSocket } = await import('node:dgram');
     const open: Open<never> = finish => {
@@ -61,16 +61,21 @@ export const hostNetwork: Network = {
     // Node's lenient HTTP parser accepts header lines that end in LF alone, as curl does. Lenient parsing is a risk
     // only for programs that forward responses, which muster does not.
     const options = { agent: false, method, headers: { ...own, ...headers }, insecureHTTPParser: true };
+    using requesting = scope();
     const begin = () =>
       request(target, {
         ...options,
+        lookup: lookupUntil(requesting.signal),
         ...(tls && { secureContext: trusting(tls, ca), checkServerIdentity: checkAsCurl(tls) }),
       });
-    return exchange(overHttp(begin, wantsBody), timeout, signal);
+    return await exchange(overHttp(begin, wantsBody), timeout, signal);
   },
   async getLocal(target, path, timeout, signal) {
+    using requesting = scope();
     const open =
-      'socket' in target ? overSocket(target.socket, path) : await overTls(target.host, target.tlsPort, path);
+      'socket' in target
+        ? overSocket(target.socket, path)
+        : await overTls(target.host, target.tlsPort, path, requesting.signal);
     const answer = await exchange(open, timeout, signal);
     return 'status' in answer ? { status: answer.status } : { reason: answer.reason };
   },
@@ -96,6 +101,16 @@ async function limited<T>(time: Milliseconds, abort: AbortSignal, ask: (limit: A
   const answer = await ask(AbortSignal.any([abort, AbortSignal.timeout(time)]));
   abort.throwIfAborted();
   return answer;
+}
+
+/** Node looks up the path of a socket in its main thread, so a dead mount would stop all of muster. */
+async function trySocket(path: string, signal: AbortSignal): Promise<Connection> {
+  try {
+    await untilAborted(ensureResponsive(path), signal);
+  } catch (error) {
+    return { open: false, ...(signal.aborted ? noAnswer : failureOf(error)) };
+  }
+  return tryOne({ path }, path, signal);
 }
 
 /** Tries all addresses of a host at once, because a dead address must not use up the time of one that works. */
@@ -178,44 +193,24 @@ async function resolveName({ name, type, server }: NameQuery, signal: AbortSigna
   return answers.length > 0 ? { answers } : (all.find(one => 'reason' in one) ?? { answers });
 }
 
-const running = new Map<string, Promise<NameAnswer>>();
-/**
- * Caches the results of slow name lookups for the next caller. If the first name server is dead, each lookup takes 5 s
- * or more, and its own caller may have given up.
- */
-const slow = new Map<string, { readonly answer: NameAnswer; readonly at: number }>();
-const slowFrom = 2000;
-/**
- * How long muster reuses the cached result of a slow name lookup. It repeats the lookup after half of that time. A name
- * that was not found expires sooner, because it may resolve soon.
- */
-const servesFor = { found: 60_000, missing: 5000 };
-
-/**
- * Looks up a name with getaddrinfo, which uses /etc/hosts, DNS and whatever else nsswitch.conf names. The call cannot
- * be cancelled and holds a thread. So a second lookup of the same name waits for the first.
- */
 export async function lookUp(name: string, family: 0 | 4 | 6, signal: AbortSignal): Promise<NameAnswer> {
-  const key = `${family} ${name}`;
-  const late = slow.get(key);
-  const age = late ? performance.now() - late.at : Infinity;
-  const limit = late && 'answers' in late.answer ? servesFor.found : servesFor.missing;
-  if (late && age < limit / 2) return late.answer;
-
-  const call = running.get(key) ?? askSystem(key, name, family);
-  running.set(key, call);
-  return late && age < limit ? late.answer : untilAborted(call, signal).catch(logErrorAndUse(silentServer));
+  try {
+    return { answers: await findAddresses(name, family, signal) };
+  } catch (error) {
+    return error === signal.reason ? silentServer : failureOf(error);
+  }
 }
 
-async function askSystem(key: string, name: string, family: number): Promise<NameAnswer> {
-  const began = performance.now();
-  const found = await lookup(name, { all: true, order: 'verbatim', family }).catch(failureOf);
-  const answer = 'reason' in found ? found : { answers: [...new Set(found.map(({ address }) => address))] };
-  running.delete(key);
-  const at = performance.now();
-  if (at - began < slowFrom) slow.delete(key);
-  else slow.set(key, { answer, at });
-  return answer;
+/** Replaces the lookup of Node's HTTP client, which would queue another call of getaddrinfo with each request. */
+function lookupUntil(signal: AbortSignal): LookupFunction {
+  return (name, { all }, callback) => {
+    const answer = (addresses: readonly string[]): void => {
+      const [first = ''] = addresses;
+      const records = addresses.map(address => ({ address, family: isIP(address) }));
+      callback(null, all ? records : first, isIP(first));
+    };
+    findAddresses(name, 0, signal).then(answer, (error: unknown) => callback(error as Error, []));
+  };
 }
 
 const mostBody = 1024 * 1024;
@@ -262,9 +257,12 @@ function overHttp(begin: () => ClientRequest, wantsBody: boolean): Open<HttpAnsw
  * Sends an HTTPS request to a daemon on this machine without verifying its certificate, which is self-signed. muster
  * only wants to know whether the daemon answers.
  */
-async function overTls(host: string, port: number, path: string): Promise<Open<HttpAnswer>> {
+async function overTls(host: string, port: number, path: string, signal: AbortSignal): Promise<Open<HttpAnswer>> {
   const { request } = await import('node:https');
-  return overHttp(() => request({ host, port, path, agent: false, rejectUnauthorized: false }), false);
+  return overHttp(
+    () => request({ host, port, path, lookup: lookupUntil(signal), agent: false, rejectUnauthorized: false }),
+    false,
+  );
 }
 
 /**

@@ -102,8 +102,8 @@ async function tellConsole(line: string): Promise<void> {
 let signs = 0;
 
 /**
- * Writes muster's heartbeat file under /run, which shows that muster is still alive. The write is synchronous, because
- * checks of hanging mounts may have used up Node's threads, and /run never hangs.
+ * Writes muster's heartbeat file under /run, which shows that muster is still alive. The write is synchronous, so that
+ * no sign can overtake the last one.
  */
 function giveSign(sign: Sign, invocationId = process.env['INVOCATION_ID'] ?? ''): void {
   const unfinished = `${lifePath}.${process.pid}`;
@@ -213,7 +213,8 @@ function protectEarlierLocks(folder: string): void {
 
 /** Runs `flock -n 3`, which exits with 0 if it took the lock, and with 1 if another process holds it. */
 async function tryLock(descriptor: number, path: string): Promise<boolean> {
-  const env = { PATH: searchPath.join(':') };
+  // /usr/local comes last, because it may be on a server that hangs.
+  const env = { PATH: searchPath.toReversed().join(':') };
   const flock = exitCodeOf('flock', ['-n', '3'], { cwd: '/', env, stdio: ['ignore', 'ignore', 'ignore', descriptor] });
   const code = await flock.catch((cause: unknown) => {
     throw new Error(`the lock ${path} cannot be tried: the program flock (util-linux) could not be run`, { cause });

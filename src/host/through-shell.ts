@@ -13,7 +13,7 @@ const notExecuted = 126;
 const notFound = 127;
 
 /** Wraps argv in a shell that interprets none of the words, and that replaces itself with the program. */
-function executed(argv: readonly string[]): string[] {
+export function executed(argv: readonly string[]): string[] {
   return ['/bin/sh', '-c', 'exec "$@"', shellName, ...argv];
 }
 
@@ -24,7 +24,7 @@ function executed(argv: readonly string[]): string[] {
  */
 export function throughShell(argv: readonly string[], environment: Readonly<Record<string, string>>): string[] {
   const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
-  return executed(['env', '-i', ...variables, ...executed(argv)]);
+  return executed(['/usr/bin/env', '-i', ...variables, ...executed(argv)]);
 }
 
 /**

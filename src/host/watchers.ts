@@ -1,35 +1,19 @@
 /** Notifies callers when a watched file or folder changes, or when a file system is mounted or unmounted. */
 import { watch as watchFolder, type FSWatcher } from 'node:fs';
-import { lstat, readlink, stat, statfs } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { ignoreAbort, oneAtATime } from '../lib/async.ts';
-import { logErrorAndUse } from '../lib/debug-log.ts';
 import type { Files, Ports } from '../ports.ts';
 import { isInSandbox } from './boot-unit.ts';
 import { systemClock } from './clock.ts';
 import { hostCommands } from './commands.ts';
 import { isAbsence } from './error-code.ts';
+import { accessResolved, linkTarget } from './file-access.ts';
+import { stat } from './file-calls.ts';
 import { followPath } from './follow-path.ts';
+import { forgetMounts, mountOf } from './mounts.ts';
 
-/**
- * The file system types, as statfs(2) numbers, on which inotify misses changes because other machines or the kernel
- * write there. muster polls paths on them.
- */
-const silentTypes: ReadonlySet<number> = new Set([
-  0x6969, // nfs
-  0xff534d42, // cifs
-  0xfe534d42, // smb2
-  0x00c36400, // ceph
-  0x01021997, // 9p
-  0x65735546, // fuse: glusterfs, sshfs
-  0x01161970, // gfs2
-  0x7461636f, // ocfs2
-  0x0bd00bd0, // lustre
-  0x62656572, // sysfs
-  0x9fa0, // proc
-  0x27e0eb, // cgroup
-  0x63677270, // cgroup2
-]);
+/** inotify misses the changes that the kernel makes in these file systems, so muster polls paths on them. */
+const kernelTypes: ReadonlySet<string> = new Set(['sysfs', 'proc', 'cgroup', 'cgroup2']);
 
 /**
  * Returns a function that watches a path with inotify, even if the path does not exist yet. It watches every existing
@@ -68,18 +52,23 @@ export function createPathWatcher(mounts: MountWatcher, pollInterval = 2000): Fi
      * before it reads the entry, so that no change is missed.
      */
     async function step(next: string): Promise<string> {
+      // inotify misses what other machines write, and to set a watch on a dead server would block the event loop.
+      if (mountOf(next).backing === 'remote') {
+        way.isSilent = true;
+        return '';
+      }
       await arm(dirname(next), basename(next)).catch(pollAfterError);
-      return (await lstat(next)).isSymbolicLink() ? readlink(next) : '';
+      return linkTarget(next);
     }
 
     async function arm(folder: string, name: string): Promise<void> {
-      const { dev, ino } = await stat(folder);
+      const { ino } = await accessResolved(stat, folder);
+      const { id, type, backing } = mountOf(folder);
       // muster identifies an inotify watch by the folder's inode and path, because a folder that was replaced or
       // mounted over needs a new watch.
-      const key = `${dev}:${ino}:${folder}:${name}`;
+      const key = `${id}:${ino}:${folder}:${name}`;
       way.keys.add(key);
-      const { type } = await statfs(folder).catch(logErrorAndUse({ type: 0 }));
-      const isSilent = silentTypes.has(type >>> 0);
+      const isSilent = backing === 'remote' || kernelTypes.has(type);
       way.isSilent ||= isSilent;
       if (isSilent || isAborted() || watchers.has(key)) return;
       const watcher = watchFolder(folder, (_event, about) => {
@@ -140,7 +129,10 @@ type Needed = Pick<Ports, 'clock' | 'commands'>;
  */
 export function createMountWatcher(ports: Needed = { clock: systemClock, commands: hostCommands }): MountWatcher {
   const listeners = new Set<() => void>();
-  const notify = (): void => [...listeners].forEach(changed => changed());
+  const notify = (): void => {
+    forgetMounts();
+    [...listeners].forEach(changed => changed());
+  };
   let running: AbortController | undefined;
 
   function remove(changed: () => void): void {

@@ -14,6 +14,7 @@ import { returns, type Outlook, type RunningNode } from '../outlook/outlook.ts';
 import { simplifyPath } from '../systemd/unit-name.ts';
 import { met, polledKind, unmet, type Observation } from './condition.ts';
 import { absolutePath, hostAndPortPattern, scopedIPv6, textField, tryTimeoutField } from './fields.ts';
+import { hangingPathHint } from './path.ts';
 import { linksNow } from './ip.ts';
 
 export const checkNames = 'check /etc/hosts and the name servers in /etc/resolv.conf';
@@ -144,6 +145,7 @@ export const unix = polledKind({
     async look(signal) {
       const connection = await network.connect({ path }, tryTimeout, signal);
       if (connection.open) return met(`${path} is open`);
+      if (connection.reasonCode === 'silent') return unknown(`${path}: ${connection.reason}`, hangingPathHint);
       const hint = 'the socket exists, but its daemon is down or not ready yet';
       return unmet(`${path}: ${connection.reason}`, connection.reasonCode === 'refused' ? hint : undefined);
     },

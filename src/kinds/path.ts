@@ -19,6 +19,7 @@ export const mostMatches = 5000;
 const mostRead = 1024 * 1024;
 /** A disk or network file system may take this long before muster reports that it does not answer. */
 const patience: Milliseconds = 5000;
+export const hangingPathHint = 'its disk or network file system hangs; see: findmnt; journalctl -k';
 
 export const countField = noted(z.optional(z.int().check(z.gte(1), z.lte(mostMatches))), {
   description: 'makes the path a pattern, in which `*` stands for any part of a name; at least this many must match',
@@ -68,10 +69,7 @@ export const path = eventKind({
 });
 
 function pathCondition(settings: Settings, { files, clock }: Ports): Condition {
-  /**
-   * The file system call that still hangs, as on a dead NFS server, if any. It blocks a thread of this process, so
-   * muster never starts a second one.
-   */
+  /** The check that still hangs, as on a dead NFS server. A second one would only wait behind it. */
   let hanging: Promise<Observation> | undefined;
   let check: OneAtATime | undefined;
   const paths = pathsOf(settings.path, settings.count, files, path => observe(path, settings, files));
@@ -86,8 +84,7 @@ function pathCondition(settings: Settings, { files, clock }: Ports): Condition {
       check?.();
     });
 
-    const hint = 'its disk or network file system hangs; see: findmnt; journalctl -k';
-    return unknown(`${settings.path} did not answer within ${formatDuration(patience)}`, hint);
+    return unknown(`${settings.path} did not answer within ${formatDuration(patience)}`, hangingPathHint);
   };
 
   return {

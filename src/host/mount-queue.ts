@@ -1,0 +1,108 @@
+/** Runs the calls for one mount one after the other, so that a mount that hangs holds one call, however many wait. */
+import { oneAtATime, timedOut, within } from '../lib/async.ts';
+import { formatDuration, type Milliseconds } from '../lib/duration.ts';
+import type { Clock } from '../ports.ts';
+import type { FileCall, RunTool } from './file-calls.ts';
+import type { Mount } from './mounts.ts';
+
+/** A call fails after this time, so that those whose callers have given up do not pile up. */
+export const callTimeout: Milliseconds = 20_000;
+/** If a disk holds the thread for longer than this, the other disks go on in child processes. */
+const threadPatience: Milliseconds = 250;
+
+interface Request {
+  readonly call: FileCall<unknown>;
+  readonly path: string;
+  readonly settle: (valueOrError: unknown) => void;
+}
+
+interface Queue {
+  readonly requests: Set<Request>;
+  readonly drain: () => void;
+}
+
+/**
+ * Only a child process touches a remote mount, because a thread that is stuck in the kernel would keep muster from
+ * exiting. Local disks share one of muster's threads, so they cost no process while they work.
+ */
+export class MountQueues {
+  readonly #clock: Clock;
+  readonly #toolsOf: (mount: Mount) => RunTool;
+  readonly #queues = new Map<string, Queue>();
+  #inThread: { readonly ended: Promise<unknown>; readonly overdueAt: Milliseconds } | undefined;
+
+  constructor(clock: Clock, toolsOf: (mount: Mount) => RunTool) {
+    this.#clock = clock;
+    this.#toolsOf = toolsOf;
+  }
+
+  async run<Value>(mount: Mount, call: FileCall<Value>, path: string): Promise<Value> {
+    if (mount.backing === 'system') return call.inProcess(path);
+
+    const { promise, resolve } = Promise.withResolvers<unknown>();
+    const request: Request = { call, path, settle: resolve };
+    const { requests, drain } = this.#queueOf(mount);
+    requests.add(request);
+    drain();
+
+    const result = await within(promise, callTimeout, this.#clock, new AbortController().signal);
+    requests.delete(request);
+    if (result === timedOut) throw noAnswerFrom(mount);
+    if (result instanceof Error) throw result;
+    return result as Value;
+  }
+
+  #queueOf(mount: Mount): Queue {
+    const key = `${mount.backing} ${mount.id}`;
+    const existing = this.#queues.get(key);
+    if (existing) return existing;
+
+    const requests = new Set<Request>();
+    const drain = oneAtATime(async () => {
+      // The iteration of a Set also reaches what is added meanwhile.
+      for (const request of requests) {
+        const isServed = mount.backing === 'disk' && (await this.#tryInThread(request));
+        if (!isServed) await this.#serveInChild(mount, request.call, requests);
+        requests.delete(request);
+      }
+    });
+    this.#queues.set(key, { requests, drain });
+    return { requests, drain };
+  }
+
+  async #tryInThread({ call, path, settle }: Request): Promise<boolean> {
+    while (this.#inThread) {
+      const remaining = this.#inThread.overdueAt - this.#clock.now();
+      if (remaining <= 0) return false;
+      await within(this.#inThread.ended, remaining, this.#clock, new AbortController().signal);
+    }
+
+    const ended = call
+      .inProcess(path)
+      .then(settle, settle)
+      .finally(() => (this.#inThread = undefined));
+    this.#inThread = { ended, overdueAt: this.#clock.now() + threadPatience };
+    await ended;
+    return true;
+  }
+
+  async #serveInChild(mount: Mount, call: FileCall<unknown>, requests: Set<Request>): Promise<void> {
+    const alike = [...requests].filter(request => request.call === call);
+    const batch = [...Map.groupBy(alike, ({ path }) => path)].slice(0, call.batchSize);
+    if (batch.length === 0) return;
+
+    const paths = batch.map(([path]) => path);
+    const results = await call.inChild(paths, this.#toolsOf(mount)).catch((error: unknown) => paths.map(() => error));
+    for (const [index, [, ofPath]] of batch.entries()) {
+      for (const request of ofPath) {
+        requests.delete(request);
+        request.settle(results[index]);
+      }
+    }
+  }
+}
+
+export function noAnswerFrom({ path }: Mount): Error {
+  const message = `the file system at ${path} did not answer within ${formatDuration(callTimeout)}`;
+  return Object.assign(new Error(message), { code: 'ETIMEDOUT' });
+}

@@ -1,0 +1,106 @@
+/**
+ * Keeps track of programs that outlive SIGKILL, as some do on a dead file system. muster does not repeat such a program
+ * until it has ended, so they do not pile up. Their units carry the program's key, so a later muster finds them too.
+ */
+import { hash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { logError } from '../lib/debug-log.ts';
+import type { Milliseconds } from '../lib/duration.ts';
+import { codeOf, isAbsence } from './error-code.ts';
+
+/** The folder of system.slice with cgroups of version 2, and of version 1. */
+const slices = ['/sys/fs/cgroup/system.slice', '/sys/fs/cgroup/systemd/system.slice'];
+/** A killed program gets these pauses to end. */
+const pauses: readonly Milliseconds[] = [2, 8, 40, 150];
+const sigkillBit = 0x100;
+const survivors = new Map<string, readonly string[]>();
+
+export function keyOf(words: readonly string[]): string {
+  return hash('sha256', words.join('\0')).slice(0, 8);
+}
+
+export function unitPrefix(key: string): string {
+  return `muster-look-${key}-`;
+}
+
+export function hasStuckProcess(key: string): boolean {
+  if (survivors.get(key)?.some(isStuck)) return true;
+  survivors.delete(key);
+  return slices.some(slice => {
+    const units = list(slice).filter(name => name.startsWith(unitPrefix(key)));
+    return units.flatMap(unit => read(`${slice}/${unit}/cgroup.procs`).match(/\d+/g) ?? []).some(isStuck);
+  });
+}
+
+/** Call this after killing a process group. It records and returns the processes that do not end. */
+export async function findSurvivors(key: string, group: number): Promise<string[]> {
+  for (const pause of pauses) {
+    if (!hasMembers(group)) return [];
+    await sleep(pause);
+  }
+
+  const pids = list('/proc').filter(name => /^\d+$/.test(name) && groupOf(name) === group && isStuck(name));
+  if (pids.length > 0) survivors.set(key, [...(survivors.get(key) ?? []), ...pids]);
+  return pids;
+}
+
+export function canMakeScope(): boolean {
+  return process.getuid?.() === 0 && existsSync('/run/systemd/system');
+}
+
+/**
+ * Returns the command that moves processes to a scope of their own. In muster.service they would delay its next attempt
+ * by minutes, because systemd waits for them. Without default dependencies, a shutdown does not wait for the scope.
+ */
+export function scopeArgv(key: string, pids: readonly string[]): string[] {
+  const manager = ['org.freedesktop.systemd1', '/org/freedesktop/systemd1', 'org.freedesktop.systemd1.Manager'];
+  const properties = [
+    ['PIDs', 'au', String(pids.length), ...pids],
+    ['Description', 's', 'Check that hangs in the kernel (muster)'],
+    ['DefaultDependencies', 'b', 'false'],
+    ['CollectMode', 's', 'inactive-or-failed'],
+  ];
+  return [
+    ...['busctl', 'call', ...manager, 'StartTransientUnit', 'ssa(sv)a(sa(sv))'],
+    ...[`${unitPrefix(key)}${pids[0]}.scope`, 'fail', String(properties.length), ...properties.flat(), '0'],
+  ];
+}
+
+function isStuck(pid: string): boolean {
+  const status = read(`/proc/${pid}/status`);
+  const [, pendingSignals = '0'] = /^ShdPnd:\s+\w*(\w{3})$/m.exec(status) ?? [];
+  const hasEnded = /^State:\s+Z/m.test(status) && /^Threads:\s+1$/m.test(status);
+  return (parseInt(pendingSignals, 16) & sigkillBit) !== 0 && !hasEnded;
+}
+
+/** Reads `status` and not `stat`, which waits for a process that hangs in execve. */
+function groupOf(pid: string): number {
+  return Number(/^NSpgid:\s+(\d+)/m.exec(read(`/proc/${pid}/status`))?.[1]);
+}
+
+function hasMembers(group: number): boolean {
+  try {
+    return process.kill(-group, 0);
+  } catch (error) {
+    if (codeOf(error) !== 'ESRCH') logError(error);
+    return false;
+  }
+}
+
+function read(path: string): string {
+  return unlessGone(() => readFileSync(path, 'utf8')) ?? '';
+}
+
+function list(folder: string): string[] {
+  return unlessGone(() => readdirSync(folder)) ?? [];
+}
+
+function unlessGone<Value>(operation: () => Value): Value | undefined {
+  try {
+    return operation();
+  } catch (error) {
+    if (!isAbsence(error)) logError(error);
+    return undefined;
+  }
+}
