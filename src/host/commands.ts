@@ -74,11 +74,13 @@ export async function runFileTool(
   argv: readonly string[],
   mountId: string,
   timeout: Milliseconds,
+  input = '',
 ): Promise<CommandResult> {
   if (isExiting) return { ...empty, spawnError: 'ABORTED' };
   const abort = new AbortController();
   const options = {
     timeout,
+    input,
     signal: abort.signal,
     key: keyOf([mountId]),
     maxOutput: Infinity,

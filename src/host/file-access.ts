@@ -8,6 +8,7 @@ import { lstat, readlink, statfs, type FileCall, type RunTool } from './file-cal
 import { followPath } from './follow-path.ts';
 import { callTimeout, MountQueues, noAnswerFrom } from './mount-queue.ts';
 import { currentMounts, isSystemPath, mountOf, type Mount } from './mounts.ts';
+import { systemLinkTarget } from './system-links.ts';
 
 const queues = new MountQueues(systemClock, toolsOf);
 
@@ -66,7 +67,7 @@ async function locate(path: string): Promise<string> {
   try {
     return await followPath(path, async next => {
       reached = next;
-      return isSystemPath(next) ? '' : linkTarget(next);
+      return mountOf(next).backing === 'system' ? systemLinkTarget(next) : linkTarget(next);
     });
   } catch (error) {
     if (codeOf(error) !== 'EACCES') throw error;
@@ -75,8 +76,13 @@ async function locate(path: string): Promise<string> {
 }
 
 export function toolsOf(mount: Mount): RunTool {
-  return async argv => {
-    const { exitCode, timedOut, spawnError, signal, stdout, stderr } = await runFileTool(argv, mount.id, callTimeout);
+  return async (argv, input) => {
+    const { exitCode, timedOut, spawnError, signal, stdout, stderr } = await runFileTool(
+      argv,
+      mount.id,
+      callTimeout,
+      input,
+    );
     if (timedOut) throw noAnswerFrom(mount);
     // The complaint about a tool that is missing must not be read as one about a path that is missing.
     if (exitCode !== 0 && exitCode !== 1)

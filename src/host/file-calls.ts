@@ -1,4 +1,5 @@
 /** The calls that read a file system. Each has two forms with the same result: one in this process, and one with coreutils. */
+import { randomUUID } from 'node:crypto';
 import { constants, type Stats, type StatsFs } from 'node:fs';
 import * as fs from 'node:fs/promises';
 
@@ -8,7 +9,7 @@ export interface ToolOutput {
   readonly errors: readonly string[];
 }
 
-export type RunTool = (argv: readonly string[]) => Promise<ToolOutput>;
+export type RunTool = (argv: readonly string[], input?: string) => Promise<ToolOutput>;
 
 export interface FileCall<Value> {
   readonly inProcess: (path: string) => Promise<Value>;
@@ -24,42 +25,42 @@ type Usage = Pick<StatsFs, 'bsize' | 'blocks' | 'bfree' | 'bavail' | 'files' | '
 export const stat = statusCall(path => fs.stat(path), ['-L']);
 export const lstat = statusCall(path => fs.lstat(path), []);
 
-export const readlink = singleCall(
-  path => fs.readlink(path),
-  path => ['readlink', '-vn', '--', path],
-  String,
-);
+export const readlink = loopedCall(path => fs.readlink(path), 'readlink -vn -- "$path"', String);
 
-export const realpath = singleCall(
-  path => fs.realpath(path),
-  path => ['readlink', '-evn', '--', path],
-  String,
-);
+export const realpath = loopedCall(path => fs.realpath(path), 'readlink -evn -- "$path"', String);
 
 /** The ls of RHEL 8 cannot end names with a NUL, so this call takes find. */
-export const readdir = singleCall(
+export const readdir = loopedCall(
   path => fs.readdir(path),
-  path => ['find', `${path}/.`, '-mindepth', '1', '-maxdepth', '1', '-printf', '%f\\0'],
+  'find "$path/." -mindepth 1 -maxdepth 1 -printf "%f\\0"',
   output => String(output).split('\0').slice(0, -1),
 );
 
-export const statfs = singleCall<Usage>(
+export const statfs = loopedCall<Usage>(
   path => fs.statfs(path),
-  path => ['stat', '-f', '-c', '%s %b %f %a %c %d', '--', path],
+  'stat -f -c "%s %b %f %a %c %d" -- "$path"',
   output => {
     const [bsize = 0, blocks = 0, bfree = 0, bavail = 0, files = 0, ffree = 0] = String(output).split(' ').map(Number);
     return { bsize, blocks, bfree, bavail, files, ffree };
   },
 );
 
+/** Only requests for the same call share a child, so each limit has one. */
+const readCalls = new Map<number, FileCall<Buffer>>();
+
 /** Reads at most `limit` bytes. It uses O_NONBLOCK, because opening a FIFO without a writer would hang. */
 export function readUpTo(limit: number): FileCall<Buffer> {
-  const count = Number.isFinite(limit) ? [`count=${limit}`] : [];
-  return singleCall(
-    path => readBytes(path, limit),
-    path => ['dd', `if=${path}`, 'iflag=nonblock,count_bytes,fullblock', 'bs=64K', ...count, 'status=none'],
-    output => output,
-  );
+  const count = Number.isFinite(limit) ? `count=${limit}` : '';
+  const command = `dd if="$path" iflag=nonblock,count_bytes,fullblock bs=64K status=none ${count}`;
+  const call =
+    readCalls.get(limit) ??
+    loopedCall(
+      path => readBytes(path, limit),
+      command,
+      output => output,
+    );
+  readCalls.set(limit, call);
+  return call;
 }
 
 async function readBytes(path: string, limit: number): Promise<Buffer> {
@@ -77,17 +78,27 @@ async function readBytes(path: string, limit: number): Promise<Buffer> {
   return Buffer.concat(parts);
 }
 
-function singleCall<Value>(
+/** A shell runs `command` for each `$path`, because it starts a process ten times as fast as Node does. */
+function loopedCall<Value>(
   inProcess: (path: string) => Promise<Value>,
-  argvOf: (path: string) => string[],
+  command: string,
   parse: (output: Buffer) => Value,
 ): FileCall<Value> {
   return {
     inProcess,
-    batchSize: 1,
-    async inChild([path = ''], run) {
-      const { stdout, errors } = await run(argvOf(path));
-      return [errors.length === 0 ? parse(stdout) : toError(path, errors[0])];
+    batchSize: 100,
+    async inChild(paths, run) {
+      // The separator comes on stdin, where the owner of a file cannot learn it.
+      const separator = randomUUID();
+      const script = `read -r end; for path do ${command} 2>&1; printf %s "$end$?$end"; done`;
+      const { stdout } = await run(['/bin/sh', '-c', script, 'sh', ...paths], `${separator}\n`);
+      const parts = stdout.toString('latin1').split(separator);
+      return paths.map((path, index) => {
+        const [output = '', exitCode] = parts.slice(2 * index);
+        if (exitCode === '0') return parse(Buffer.from(output, 'latin1'));
+        if (exitCode === '1') return toError(path, output.trimEnd().split('\n').at(-1));
+        return new Error(`the program ${command.split(' ')[0]} could not be run (exit ${exitCode})`);
+      });
     },
   };
 }
@@ -130,7 +141,7 @@ const errorCodes: Readonly<Record<string, string>> = {
 
 /** Turns a tool's complaint into an error like those of Node. The coreutils in Rust append the number of the error. */
 function toError(path: string, complaint = 'no result'): Error {
-  const reason = complaint.replaceAll(/^.*: | \(os error \d+\)$/g, '').toLowerCase();
+  const reason = complaint.replaceAll(/^.*: | \(os error \d+\)$/gs, '').toLowerCase();
   const code = errorCodes[reason] ?? 'EIO';
   return Object.assign(new Error(`${code}: ${reason}, access '${path}'`), { code });
 }

@@ -12,7 +12,7 @@ import type { NetworkFailure } from '../ports.ts';
 import { listenerOutlook } from '../outlook/listeners.ts';
 import { returns, type Outlook, type RunningNode } from '../outlook/outlook.ts';
 import { simplifyPath } from '../systemd/unit-name.ts';
-import { met, polledKind, unmet, type Observation } from './condition.ts';
+import { met, polledKind, unknown, unmet, type Observation } from './condition.ts';
 import { absolutePath, hostAndPortPattern, scopedIPv6, textField, tryTimeoutField } from './fields.ts';
 import { hangingPathHint } from './path.ts';
 import { linksNow } from './ip.ts';

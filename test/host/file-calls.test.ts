@@ -33,11 +33,8 @@ async function expectSameResults<Value>(
   execFileSync('mkfifo', [`${folder}/fifo`]);
 
   const paths = names.map(name => `${folder}/${name}`);
-  const batches = call.batchSize > 1 ? [paths] : paths.map(path => [path]);
-  const results = await Promise.all(batches.map(batch => call.inChild(batch, toolsOf(mountOf(folder)))));
-  const inChild = results.flatMap(batch =>
-    batch.map(result => (result instanceof Error ? codeOf(result) : pick(result))),
-  );
+  const results = await call.inChild(paths, toolsOf(mountOf(folder)));
+  const inChild = results.map(result => (result instanceof Error ? codeOf(result) : pick(result)));
   expect(inChild).toEqual(await Promise.all(paths.map(path => call.inProcess(path).then(pick, codeOf))));
 }
 

@@ -25,5 +25,12 @@ export const unix: readonly Explanation[] = [
     status: 'unmet',
     reason: `${path}: is a socket of another type`,
   },
-  { title: 'its queue is full', spec, world: answers('silent'), status: 'unmet', reason: `${path}: no answer` },
+  {
+    title: 'its file system hangs',
+    spec,
+    world: answers('silent'),
+    status: 'unknown',
+    reason: `${path}: no answer`,
+    hint: 'its disk or network file system hangs; see: findmnt; journalctl -k',
+  },
 ];
