@@ -1,5 +1,6 @@
 /** A node that mounts from an NFS server outside the cluster. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { entries } from '../full/support/dead-server.ts';
 import { readReport } from '../lab/support/site.ts';
 import type { Server } from '../../harnesses/vm/outside.ts';
 import { startNfsServer } from '../../harnesses/vm/nfs-server.ts';
@@ -110,4 +111,42 @@ prerequisites:
   expect((await node.unit('pacemaker.service')).activeEnter - before).toBeLessThan(30_000);
   expect(await readReport(node)).toMatchObject({ outcome: 'degraded' });
   expect(await node.muster(['status', '--check'])).toMatchObject({ exitCode: 1 });
+});
+
+it('a dead server holds up only its own entries, however many, and they are met when it is back', async () => {
+  const automount = fstabLine('/srv/auto').replace('nofail', 'x-systemd.automount');
+  await begin(() => node.write('/etc/fstab', fstabLine('/srv/shared') + automount));
+  await serve();
+  await node.boot();
+  await untilBootRunHasEnded(node);
+  const optional = 'required: false, timeout: 15s';
+  const prerequisites = [
+    entries(20, `share#: { path: /srv/shared/share#, ${optional} }`),
+    entries(20, `linked#: { path: /srv/link/linked#, ${optional} }`),
+    entries(2, `check#: { command: [/srv/shared/check#], ${optional} }`),
+    `  socket: { unix: /srv/shared/socket, ${optional} }\n`,
+    '  data: { path: /srv/shared/data }\n',
+    '  unlocked: { path: /srv/shared/lock, absent: true }\n',
+    '  automount: { path: /srv/auto }\n',
+    '  local: { path: /run/local }\n',
+  ];
+  await node.write(configPath, `version: 1\nprerequisites:\n${prerequisites.join('')}`);
+  await node.sh('ln -s shared /srv/link; muster down');
+  await node.cut('san0');
+  await node.systemctl('restart', '--no-block', 'muster');
+  await node.until(`journalctl --boot --unit muster | grep -q 'linked19: not met '`);
+
+  await node.sh('touch /run/local; muster skip data');
+  await node.until(`journalctl --boot --unit muster | grep -q '/run/local exists'`);
+  const { stdout } = await node.muster(['status']);
+  expect(stdout).toContain('/srv/shared/lock did not answer');
+  expect(stdout).toMatch(/\/srv\/auto (did not answer|cannot be checked)/);
+  const waits = await node.sh('cat /proc/"$(systemctl show --value -p MainPID muster)"/task/*/stack');
+  expect(waits, 'no thread of muster waits for the server').not.toMatch(/nfs|sunrpc/);
+  expect(await node.unit('corosync.service')).toMatchObject({ activeState: 'inactive' });
+
+  await node.heal('san0');
+  expect(await untilBootRunHasEnded(node)).toBe('active');
+  expect(await readReport(node)).toMatchObject({ outcome: 'degraded' });
+  expect(await node.unit('pacemaker.service')).toMatchObject({ activeState: 'active' });
 });
