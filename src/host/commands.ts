@@ -5,7 +5,7 @@
 import { userInfo } from 'node:os';
 import type { Readable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
-import { ignoreAbort, timedOut, within } from '../lib/async.ts';
+import { ignoreAbort, settleAll, timedOut, within } from '../lib/async.ts';
 import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { searchPath, type CommandOptions, type CommandResult, type Commands } from '../ports.ts';
@@ -97,7 +97,7 @@ export async function runFileTool(
 export async function endChildren(): Promise<void> {
   isExiting = true;
   for (const abort of fileTools.keys()) abort.abort();
-  await Promise.allSettled(fileTools.values());
+  await settleAll([...fileTools.values()]);
   await Promise.all(survivorSearches);
 }
 

@@ -187,7 +187,7 @@ async function resolveName({ name, type, server }: NameQuery, signal: AbortSigna
     }
   });
 
-  const all = await untilAborted(Promise.all(tries), signal).catch((): NameAnswer[] => [silentServer]);
+  const all = (await untilAborted(Promise.all(tries), signal).catch(ignoreAbort(signal))) ?? [silentServer];
   resolver.cancel();
   const answers = all.flatMap(one => ('answers' in one ? one.answers : []));
   return answers.length > 0 ? { answers } : (all.find(one => 'reason' in one) ?? { answers });

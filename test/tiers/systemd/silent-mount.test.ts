@@ -81,9 +81,11 @@ test('names and a folder of programs that hang hold up no name of /etc/hosts, an
     entries(20, 'name#: { resolve: name#.test }'),
     '  known: { resolve: known.test, to: 127.0.0.7 }\n',
     '  web: { http: "http://known.test:81/" }\n',
+    '  lost: { http: "http://lost.test/" }\n',
     '  program: { command: [/bin/true] }\n',
   ]);
   expect(output.match(/^\w+ +name\d+ .*the name server does not answer/gm), output).toHaveLength(20);
+  expect(output).toMatch(/ lost .*no answer/);
   expect(output).toMatch(/ web .*connection refused/);
   expect(output.match(/(?<=^met +)\w+/gm)?.toSorted()).toEqual(['known', 'program']);
 });
