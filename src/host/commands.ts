@@ -14,7 +14,16 @@ import { longestTimer, systemClock } from './clock.ts';
 import { describeEnd, logProgram, withDebugLog } from './logged-commands.ts';
 import { currentMounts } from './mounts.ts';
 import { remoteSearchFolders } from './search-path.ts';
-import { canMakeScope, findSurvivors, hasStuckProcess, keyOf, scopeArgv, unitPrefix } from './stuck-processes.ts';
+import {
+  canMakeScope,
+  findSurvivors,
+  hasStuckProcess,
+  keyOf,
+  keyVariable,
+  killOrphanedTools,
+  scopeArgv,
+  unitPrefix,
+} from './stuck-processes.ts';
 import { executed, throughShell, withStartProblem } from './through-shell.ts';
 
 const defaultMaxOutput = 1024 * 1024;
@@ -29,6 +38,7 @@ type TextListener = (text: string) => void;
 interface RunOptions extends CommandOptions {
   /** The name under which muster records the program if it cannot be killed. */
   readonly key?: string;
+  readonly variables?: Readonly<Record<string, string>>;
   readonly encoding?: BufferEncoding;
   readonly line?: TextListener;
 }
@@ -66,7 +76,7 @@ export const hostCommands: Commands = withDebugLog({
 });
 
 const fileTools = new Map<AbortController, Promise<unknown>>();
-const survivorSearches = new Set<Promise<void>>();
+const survivorSearches = new Map<number, Promise<unknown>>();
 let isExiting = false;
 
 /** Runs a tool that reads the mount with this id. Its output comes as latin1, which keeps every byte. */
@@ -77,12 +87,14 @@ export async function runFileTool(
   input = '',
 ): Promise<CommandResult> {
   if (isExiting) return { ...empty, spawnError: 'ABORTED' };
+  const key = keyOf([mountId]);
   const abort = new AbortController();
   const options = {
     timeout,
     input,
     signal: abort.signal,
-    key: keyOf([mountId]),
+    key,
+    variables: { [keyVariable]: key },
     maxOutput: Infinity,
     encoding: 'latin1',
   } as const;
@@ -98,7 +110,8 @@ export async function endChildren(): Promise<void> {
   isExiting = true;
   for (const abort of fileTools.keys()) abort.abort();
   await settleAll([...fileTools.values()]);
-  await Promise.all(survivorSearches);
+  for (const [group, key] of killOrphanedTools()) handOverSurvivors(key, group);
+  await Promise.all(survivorSearches.values());
 }
 
 const stuckPollInterval: Milliseconds = 500;
@@ -120,15 +133,16 @@ async function runUnlessStuck(
 }
 
 function handOverSurvivors(key: string, group: number): void {
+  if (survivorSearches.has(group)) return;
   const handOver = async (): Promise<void> => {
     const pids = await findSurvivors(key, group);
     if (pids.length === 0 || !canMakeScope()) return;
     await hostCommands.run(scopeArgv(key, pids), { timeout: 10_000, signal: new AbortController().signal });
   };
-  const search: Promise<void> = handOver()
+  const search = handOver()
     .catch(logError)
-    .finally(() => survivorSearches.delete(search));
-  survivorSearches.add(search);
+    .finally(() => survivorSearches.delete(group));
+  survivorSearches.set(group, search);
 }
 
 /** Node blocks until the program is found and loaded. So a shell does the search if that may reach a server. */
@@ -147,7 +161,7 @@ async function runChild(argv: readonly string[], folders: string[], options: Run
 
   const subprocess = execa(argv[0] ?? '', argv.slice(1), {
     cwd: '/',
-    env: environment(folders),
+    env: { ...environment(folders), ...options.variables },
     extendEnv: false,
     stdin: options.input === undefined ? 'ignore' : Buffer.from(options.input),
     // execa's `timeout` takes whole milliseconds only, and 0 means no limit.

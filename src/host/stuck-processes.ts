@@ -5,6 +5,7 @@
 import { hash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { bootUnit } from '../gate/units.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { codeOf, isAbsence } from './error-code.ts';
@@ -29,20 +30,41 @@ export function hasStuckProcess(key: string): boolean {
   survivors.delete(key);
   return slices.some(slice => {
     const units = list(slice).filter(name => name.startsWith(unitPrefix(key)));
-    return units.flatMap(unit => read(`${slice}/${unit}/cgroup.procs`).match(/\d+/g) ?? []).some(isStuck);
+    return units.flatMap(unit => processesOf(`${slice}/${unit}`)).some(isStuck);
   });
 }
 
 /** Call this after killing a process group. It records and returns the processes that do not end. */
 export async function findSurvivors(key: string, group: number): Promise<string[]> {
   for (const pause of pauses) {
-    if (!hasMembers(group)) return [];
+    if (!signalGroup(group, 0)) return [];
     await sleep(pause);
   }
 
   const pids = list('/proc').filter(name => /^\d+$/.test(name) && groupOf(name) === group && isStuck(name));
   if (pids.length > 0) survivors.set(key, [...(survivors.get(key) ?? []), ...pids]);
   return pids;
+}
+
+/** A file tool has its key in this environment variable. */
+export const keyVariable = 'MUSTER_TOOL_KEY';
+
+/**
+ * Kills the file tools that a killed child of muster has left in muster.service, and returns the key of each process
+ * group. It reads the environment of no other program, because that read waits for a program that hangs in execve.
+ */
+export function killOrphanedTools(): Map<number, string> {
+  const keys = new Map<number, string>();
+  const pids = slices.flatMap(slice => processesOf(`${slice}/${bootUnit}`));
+  if (!pids.includes(String(process.pid))) return keys;
+
+  for (const pid of pids) {
+    if (!/^Name:\s+(timeout|stat|readlink|find|dd)$/m.test(read(`/proc/${pid}/status`))) continue;
+    const [, key] = new RegExp(`${keyVariable}=(\\w+)`).exec(read(`/proc/${pid}/environ`)) ?? [];
+    const group = groupOf(pid);
+    if (key !== undefined && group > 1 && signalGroup(group, 'SIGKILL')) keys.set(group, key);
+  }
+  return keys;
 }
 
 export function canMakeScope(): boolean {
@@ -79,9 +101,14 @@ function groupOf(pid: string): number {
   return Number(/^NSpgid:\s+(\d+)/m.exec(read(`/proc/${pid}/status`))?.[1]);
 }
 
-function hasMembers(group: number): boolean {
+function processesOf(cgroup: string): string[] {
+  return read(`${cgroup}/cgroup.procs`).match(/\d+/g) ?? [];
+}
+
+/** Returns false if the group has no process left. */
+function signalGroup(group: number, signal: 'SIGKILL' | 0): boolean {
   try {
-    return process.kill(-group, 0);
+    return process.kill(-group, signal);
   } catch (error) {
     if (codeOf(error) !== 'ESRCH') logError(error);
     return false;

@@ -27,6 +27,12 @@ function endsAs(outcome: string): Check {
   return async node => expect(await readReport(node)).toMatchObject({ outcome });
 }
 
+/** systemd would wait minutes for such a process whenever muster.service stops or restarts. */
+const leavesNoToolInItsUnit: Check = async node => {
+  const { stdout } = await node.exec(['ps', '-C', 'stat', '-o', 'unit=']);
+  expect(stdout).toMatch(/^(muster-look-\S+\s*)+$/);
+};
+
 const statusNamesTheHang = withMuster(node =>
   poll('status names the path', 90_000, async () =>
     (await node.muster(['status'])).stdout.includes('/mnt/nas/data did not answer'),
@@ -69,7 +75,7 @@ compareBesideEnable([
         title: '18 optional programs hang',
         steps: bootWith(entries(18, `check#: { command: [/mnt/nas/check#], ${optional} }`)),
         wanted: 'up',
-        checks: [endsAs('degraded')],
+        checks: [endsAs('degraded'), leavesNoToolInItsUnit],
       },
       {
         title: 'the administrator skips a required path that hangs',
