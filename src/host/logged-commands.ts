@@ -36,7 +36,7 @@ function programOnly([first = '']: readonly string[]): string[] {
   return [first.replace(/[^\p{L}\p{N}_./+-].*/su, '')];
 }
 
-function describeEnd({ spawnError, timedOut, signal, exitCode }: CommandResult): string {
+export function describeEnd({ spawnError, timedOut, signal, exitCode }: CommandResult): string {
   // Only a code is safe, because systemd-run may quote an argument in its refusal.
   if (spawnError !== undefined) return /^E[A-Z]+$/.test(spawnError) ? `not run (${spawnError})` : 'not run';
   if (timedOut) return 'timed out';
