@@ -1,0 +1,114 @@
+#!/bin/bash
+# Runs in a node that boots: play.sh MOMENT [ACTION PAUSE]... Prints a trace, whose lines laws.ts explains.
+# After the actions the SAN comes. If the cluster then stays down, the script starts it to see what comes with it.
+set -u
+trace=/run/trace
+units=(corosync pacemaker app db shop web needer)
+# In seconds, and only for what hangs.
+patience=60
+
+# Reading a pipe that stays empty is a sleep without a process.
+exec {silence}<> <(:)
+pause() { read -rt "$1" -u "$silence" || true; }
+
+note() { # TYPE TEXT
+  local now=${EPOCHREALTIME/./}
+  echo "$1|$2|${now%???}" >>$trace
+  echo "$1 $2"
+}
+
+wait_until() { # INTERVAL COMMAND...
+  local deadline=$((SECONDS + patience))
+  until "${@:2}"; do
+    [ $SECONDS -lt $deadline ] || return 1
+    pause "$1"
+  done
+}
+
+exists() { compgen -G "$1" >/dev/null; }
+
+has_processes() { # SERVICE
+  read -r _ 2>/dev/null <"/sys/fs/cgroup/system.slice/$1.service/cgroup.procs"
+}
+
+# muster cancels a request that comes before it has recorded the wait.
+reach() { # MOMENT
+  wait_until 0.05 exists '/run/muster/boot-waits.*' || return
+  case $1 in
+    before-parking) pause 0.7 ;;
+    during-parking) wait_until 0.005 exists /run/muster/unpark ;;
+    after-parking) wait_until 0.1 has_processes web ;;
+  esac
+}
+
+ask() {
+  timeout $patience systemctl "$@"
+  [ $? != 124 ] || note stuck "systemctl $*"
+}
+
+act() { # ACTION
+  case $1 in
+    'start cluster') ask start corosync && ask start pacemaker ;;
+    'stop cluster') ask stop pacemaker && ask stop corosync ;;
+    'start pacemaker') ask start pacemaker ;;
+    start\ * | restart\ *) ask "${1% *}" --no-block "${1#* }" ;;
+    stop\ *) ask stop "${1#* }" ;;
+    'kill muster') ask kill --kill-who=main --signal=KILL muster ;;
+    'kill watcher') ask kill --kill-who=main --signal=KILL muster-fallback ;;
+    'kill gate') ask kill --kill-who=main --signal=KILL muster-gate ;;
+    'reload muster') ask kill --kill-who=main --signal=HUP muster ;;
+    'reload systemd') ask daemon-reload ;;
+    'reexec systemd') ask daemon-reexec && wait_until 0.1 systemctl --quiet is-active sysinit.target ;;
+    'provide san') : >/run/san ;;
+  esac
+}
+
+play() { # ACTION
+  note begin "$1"
+  act "$1"
+  note end "$1"
+}
+
+is_at_rest() {
+  local jobs
+  ! has_processes muster && ! has_processes muster-fallback || return 1
+  [[ $(systemctl is-active muster muster-fallback) != *ing* ]] || return 1
+  jobs=$(systemctl list-jobs --no-legend) && [ -z "$jobs" ]
+}
+
+note_rest() {
+  local states index pairs=()
+  if ! wait_until 0.3 is_at_rest; then
+    note stuck "muster is $(systemctl is-active muster), jobs: $(systemctl list-jobs --no-legend | xargs)"
+    return 1
+  fi
+  mapfile -t states < <(systemctl is-active "${units[@]}")
+  for index in "${!units[@]}"; do pairs+=("${units[index]}=${states[index]}"); done
+  note rest "${pairs[*]}"
+}
+
+play_all() { # [ACTION PAUSE]...
+  local is_requested=
+  while [ $# -gt 0 ]; do
+    play "$1"
+    case $1 in
+      'start cluster' | 'start pacemaker') is_requested=yes ;;
+      'stop cluster' | 'stop pacemaker' | 'stop corosync') is_requested= ;;
+    esac
+    pause "$2"
+    shift 2
+  done
+  # The SAN would hide a lost request.
+  if [ -n "$is_requested" ] && ! wait_until 0.1 has_processes pacemaker; then note unheard pacemaker; fi
+  play 'provide san'
+  note_rest && ! has_processes pacemaker || return
+  play 'start cluster'
+  note_rest
+}
+
+if reach "$1"; then
+  play_all "${@:2}" > >(exec systemd-cat --identifier=sequence) 2>&1
+else
+  note stuck "the boot before $1" >&2
+fi
+cat $trace

@@ -1,0 +1,69 @@
+/** A node that plays one sequence in each boot. Its units note their starts in the trace of play.sh. */
+import { readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { byHand } from '../../../src/setup/layout.ts';
+import { addUnit, deploy, dropIn } from '../../tiers/lab/support/site.ts';
+import { productFolder } from '../lab/lab.ts';
+import type { LabNode } from '../lab/lab-node.ts';
+import type { Moment, Sequence } from './sequence.ts';
+
+const script = '/opt/play.sh';
+const noteStart = 'echo "ran|%N" >>/run/trace';
+const staysUp = `ExecStart=/bin/sh -c '${noteStart}; exec sleep infinity'`;
+const runsOnce = `Type=oneshot\nExecStart=/bin/sh -c '${noteStart}'`;
+
+/** The lines of [Unit] and [Service]. app fails without the cluster, and web fails at each stop, as Java does. */
+const siteUnits = {
+  app: [
+    'After=pacemaker.service',
+    `Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh -c '${noteStart}; exec systemctl is-active pacemaker'`,
+  ],
+  db: ['', staysUp],
+  shop: ['Requires=db.service\nAfter=db.service pacemaker.service', staysUp],
+  web: ['After=multi-user.target', `ExecStart=/bin/sh -c 'trap "exit 143" TERM; sleep infinity & wait'`],
+  needer: ['Requires=pacemaker.service\nAfter=pacemaker.service', staysUp],
+  route: ['Before=corosync.service', runsOnce],
+  import: ['After=pacemaker.service', runsOnce],
+} as const;
+
+/** muster records the wait after 3s, so with 4s it parks a second later. */
+const bootWaits: Record<Moment, string> = {
+  'boot-waits': '1h',
+  'before-parking': '4s',
+  'during-parking': '4s',
+  'after-parking': '1s',
+};
+
+function configFor(moment: Moment): string {
+  const rest = 'services: [corosync, pacemaker]\nprerequisites:\n  san: { path: /run/san }\n';
+  return `version: 1\nbootWait: ${bootWaits[moment]}\n${rest}`;
+}
+
+export async function installSite(node: LabNode): Promise<void> {
+  await deploy(node, { config: configFor('boot-waits') });
+  // The executable starts with much less CPU than the bundle.
+  await node.write(byHand.command, `#!/bin/sh\nexec ${productFolder}/dist/muster "$@"\n`, 0o755);
+  await node.write(script, await readFile(join(import.meta.dirname, 'play.sh'), 'utf8'), 0o755);
+  for (const [name, [unit, service]] of Object.entries(siteUnits)) {
+    const text = `[Unit]\n${unit}\n[Service]\n${service}\n[Install]\nWantedBy=multi-user.target\n`;
+    await addUnit(node, `${name}.service`, text);
+  }
+
+  const notesStart = `[Service]\nPrivateTmp=no\nExecStartPre=/bin/sh -c '${noteStart}'\n`;
+  await dropIn(node, 'corosync.service', `[Unit]\nRequires=route.service\n${notesStart}`);
+  await dropIn(node, 'pacemaker.service', notesStart);
+  if (process.env['MUSTER_DEBUG'] === '1')
+    await dropIn(node, 'muster.service', '[Service]\nEnvironment=MUSTER_DEBUG=1\n');
+}
+
+/** Boots the node as if for the first time, and returns the trace. The node stays on, so that its journal can be read. */
+export async function play(node: LabNode, { moment, steps }: Sequence): Promise<string> {
+  if (await node.isRunning()) await node.crash();
+  const machineId = (await node.read('/etc/machine-id')).trim();
+  for (const folder of ['/var/lib/muster', `/var/log/journal/${machineId}`])
+    await rm(await node.path(folder), { recursive: true, force: true });
+  await node.write('/etc/muster/muster.yaml', configFor(moment));
+  await node.boot();
+  const words = steps.flatMap(({ action, pauseMs }) => [action, String(pauseMs / 1000)]);
+  return await node.execChecked([script, moment, ...words], { timeout: 600_000 });
+}
