@@ -1,7 +1,7 @@
 /**
  * At boot, systemd queues the start jobs of the cluster's units behind muster-gate.service. muster lets them run once
- * the prerequisites are met. If the boot must not wait any longer (boot-wait.ts), muster parks them: it takes the jobs
- * off the queue, and those units start with the cluster.
+ * the prerequisites are met. If the boot must not wait any longer, muster parks them: it takes the jobs off the queue,
+ * and those units start with the cluster. decide-gate.ts has the states and decides, and this file acts.
  */
 import {
   isOwn,
@@ -17,8 +17,8 @@ import { gateUnit, requestedTarget, waitingTarget } from '../gate/units.ts';
 import { WaitingUnits } from '../gate/waiting-units.ts';
 import { clusterDaemons, type Services } from '../cluster/units.ts';
 import { awaitedUnits } from '../config/prerequisite-units.ts';
-import { untilAborted } from '../lib/async.ts';
-import { logError } from '../lib/debug-log.ts';
+import { ignoreAbort, untilAborted } from '../lib/async.ts';
+import { debug, logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isUp, SystemdError, type Job, type UnitState } from '../systemd/systemd.ts';
 import { noteParked, type KeptBoot } from './boot-notes.ts';
@@ -33,6 +33,7 @@ import {
   Wakeup,
   type RunContext,
 } from './context.ts';
+import { decideGate, type GateAction, type GateState } from './decide-gate.ts';
 import type { Doom } from './doomed-start.ts';
 import { EndedBoot } from './ended-boot.ts';
 import {
@@ -47,14 +48,21 @@ import {
 /** No signal says which jobs wait for the gate, so muster asks this often while it is shut. */
 const checkEvery: Milliseconds = 500;
 
+type OpenedFor = 'prerequisites' | 'request';
+
+/** What the run wants of the gate. */
+type RunPhase =
+  | { readonly is: 'waiting' }
+  /** The file lists this service before the daemons, so it starts while the gate is shut. */
+  | { readonly is: 'passing'; readonly unit: string }
+  | { readonly is: 'starting'; readonly openedFor?: OpenedFor };
+
 /**
  * Manages the start jobs that wait behind muster-gate.service at boot. Does nothing in a dry run, or on a node without
  * that unit.
  */
 export class BootQueue {
   readonly bootWait: BootWait;
-  /** Why muster has let the jobs of the boot run. It is undefined if the gate was open already. */
-  openedFor: 'prerequisites' | 'request' | undefined;
   readonly #context: RunContext;
   readonly #changes = new Wakeup();
   readonly #waiting: WaitingUnits;
@@ -63,12 +71,12 @@ export class BootQueue {
   readonly #jobs = new Map<string, Promise<Job>>();
   /** The latest operation on systemd's job queue. Each operation waits for the one before, so that no two overlap. */
   #latest: Promise<unknown> = Promise.resolve();
+  #phase: RunPhase = { is: 'waiting' };
   /** The jobs behind the gate at the latest check. */
   #graph: JobGraph = new Map();
-  /** The service that muster starts while the gate is shut, because the file lists it before the daemons. */
-  #passing: string | undefined;
+  /** The first reading of those jobs, until their units are listed. It takes a call for each job, so it is shared. */
+  #firstGraph: Promise<JobGraph> | undefined;
   #parkedAt: Milliseconds | undefined;
-  #isStarting = false;
   #isLateStartPrepared = false;
   #hasStoppedStack = false;
   /** The time at which muster has to check again whether parked units should start without the cluster. */
@@ -84,14 +92,17 @@ export class BootQueue {
   /** Begins to watch the jobs behind the gate until the run is over. Call this once the gate's state is known. */
   begin(): void {
     if (!this.#isInUse) return;
-    const { unitStates, config } = this.#context;
+    const { unitStates, config, ports } = this.#context;
     const earlier = unitsOf(config).filter(unit => comesBeforeDaemons(unit, config));
     for (const unit of [gateUnit, ...earlier, ...daemonsOf(config)])
       unitStates.onChange(unit, () => this.#changes.poke());
-    unitStates.follow([requestedTarget]).catch(logError);
-    this.#inTurn(() => this.#waiting.load()).catch(logError);
-    // The background loop rejects only when muster is told to stop or the run ends, so its error is ignored.
-    this.#tend().catch(logError);
+    if (isGateShut(this.#context)) {
+      this.#firstGraph = jobsBehindTheGate(ports.systemd);
+      this.#inBackground(this.#firstGraph);
+    }
+    this.#inBackground(unitStates.follow([requestedTarget]));
+    this.#inBackground(this.#inTurn(() => this.#waiting.load()));
+    this.#inBackground(this.#watchGate());
   }
 
   /**
@@ -99,14 +110,20 @@ export class BootQueue {
    * ordered before the cluster. It does wait for a gate that is ending, because that may be parking the jobs.
    */
   async unitsHeldBack(): Promise<Pick<ReadonlySet<string>, 'has'>> {
-    const { ports, unitStates } = this.#context;
-    const atFirst = isGateShut(this.#context) ? await jobsBehindTheGate(ports.systemd) : undefined;
+    const { unitStates } = this.#context;
+    const isUnread = isGateShut(this.#context) && this.#graph.size === 0;
+    const atFirst = isUnread ? await this.#readGraph() : this.#graph;
     return {
       has: unit => {
         if (unit === gateUnit) return unitStates.get(gateUnit)?.activeState !== 'deactivating';
-        return this.#graph.has(unit) || atFirst?.has(unit) === true;
+        return this.#graph.has(unit) || atFirst.has(unit);
       },
     };
+  }
+
+  /** Why muster has let the jobs of the boot run. It is undefined if the gate was open already. */
+  get openedFor(): OpenedFor | undefined {
+    return this.#phase.is === 'starting' ? this.#phase.openedFor : undefined;
   }
 
   /** The daemons whose jobs the boot had queued, once they are parked. */
@@ -127,16 +144,15 @@ export class BootQueue {
     return { delayed, parkedAt: this.#parkedAt };
   }
 
-  /** Call this when a wait for prerequisites begins. That wait may need a parked unit. */
+  /** Enters a wait for prerequisites, which may need a parked unit. */
   startWaiting(): void {
-    this.#isStarting = false;
-    this.openedFor = undefined;
+    this.#phase = { is: 'waiting' };
     this.#review();
   }
 
-  /** Call this before another attempt to start corosync. It keeps muster from parking the new jobs. */
+  /** Enters another attempt to start corosync, whose jobs muster must not park. */
   async startAgain(): Promise<void> {
-    this.#isStarting = true;
+    this.#phase = { is: 'starting' };
     this.#jobs.clear();
     this.#changes.poke();
     await this.#inTurn(() => this.#prepareLateStart());
@@ -173,14 +189,13 @@ export class BootQueue {
     if (isOnlyOne) {
       await this.#inTurn(async () => {
         this.#follow(await ports.systemd.list([unit]));
-        this.#passing = unit;
+        this.#phase = { is: 'passing', unit };
         this.#changes.poke();
       });
       return;
     }
 
-    this.#isStarting = true;
-    this.#passing = undefined;
+    this.#phase = { is: 'starting' };
     await this.#inTurn(() => this.#open());
   }
 
@@ -202,14 +217,16 @@ export class BootQueue {
   async leave({ willRestart }: { readonly willRestart: boolean }): Promise<void> {
     if (!this.#isInUse) return;
     if (!willRestart) this.#ended.doom = undefined;
-    this.#passing = undefined;
+    if (this.#phase.is === 'passing') this.#phase = { is: 'waiting' };
     await this.#inTurn(async () => {
       const stack = stackOf(this.#context);
-      const graph = stack === 'down' ? await this.#look() : new Map();
-      if (graph.size > 0 && willRestart && (await this.bootWait.outlastsAttempt(graph)))
-        return this.#prepareLateStart();
-
-      if (graph.size > 0) await this.#endBoot(graph);
+      const graph = stack === 'down' ? await this.#updateJobs() : new Map();
+      if (graph.size > 0) {
+        await this.bootWait.loadRecord();
+        await this.#act(willRestart ? decideGate(await this.bootWait.readStateAtExit(graph)) : 'park');
+        const areStillQueued = this.#graph.size > 0;
+        if (areStillQueued) return this.#prepareLateStart();
+      }
       if (stack !== 'running') await this.#waiting.leaveToNextStart();
       if (stack === 'down') await this.#carryOnParked();
     });
@@ -230,10 +247,33 @@ export class BootQueue {
     });
   }
 
+  /** Resolves once the steps that have begun are finished. The heartbeat stops if that takes too long. */
+  idle(): Promise<unknown> {
+    return this.#latest;
+  }
+
   get #isInUse(): boolean {
     const { unitStates, dryRun } = this.#context;
     // The gate's file may be gone because somebody has removed muster during the wait.
     return !dryRun && (unitStates.get(gateUnit)?.loadState === 'loaded' || this.#waiting.all.length > 0);
+  }
+
+  get #isStarting(): boolean {
+    return this.#phase.is === 'starting';
+  }
+
+  get #passing(): string | undefined {
+    return this.#phase.is === 'passing' ? this.#phase.unit : undefined;
+  }
+
+  /** Aborts when the run is told to stop or is over. */
+  get #runSignal(): AbortSignal {
+    return AbortSignal.any([this.#context.stop.signal, this.#context.finished]);
+  }
+
+  /** A bug stays an unhandled rejection. muster then crashes and starts again, so the gate is never left unwatched. */
+  #inBackground(work: Promise<unknown>): void {
+    work.catch(ignoreSystemdError).catch(ignoreAbort(this.#runSignal));
   }
 
   #review(): void {
@@ -248,65 +288,116 @@ export class BootQueue {
   }
 
   /** Watches the gate for the whole run, because it shuts again at `systemctl isolate multi-user.target`. */
-  async #tend(): Promise<never> {
-    const { ports, stop, finished } = this.#context;
-    const signal = AbortSignal.any([stop.signal, finished]);
+  async #watchGate(): Promise<never> {
+    const { clock } = this.#context.ports;
+    const signal = this.#runSignal;
 
     for (;;) {
       try {
-        await this.#inTurn(() => this.#tendOnce());
+        await this.#inTurn(() => this.#step().finally(() => (this.#firstGraph = undefined)));
       } catch (error) {
-        if (!(error instanceof SystemdError)) throw error;
-        this.#reviewAt = ports.clock.now() + checkEvery;
+        ignoreSystemdError(error);
+        this.#reviewAt = clock.now() + checkEvery;
       }
-      const wakeAt = isGateShut(this.#context) ? ports.clock.now() + checkEvery : this.#reviewAt;
-      await this.#changes.next(ports.clock, wakeAt, signal);
+      const wakeAt = isGateShut(this.#context) ? clock.now() + checkEvery : this.#reviewAt;
+      await this.#changes.next(clock, wakeAt, signal);
     }
   }
 
-  async #tendOnce(): Promise<void> {
-    if (!isGateShut(this.#context)) return this.#tendOpenGate();
-    if (this.#context.unitStates.get(gateUnit)?.activeState === 'deactivating') return;
-    return this.#isStarting ? this.#reopen() : this.#tendShutGate();
+  async #step(): Promise<void> {
+    const state = this.#stateOutsideWait() ?? (await this.#advanceWait());
+    const action = decideGate(state);
+    debug(() => `gate ${JSON.stringify(state)}: ${action}`);
+    await this.#act(action);
   }
 
-  async #tendOpenGate(): Promise<void> {
-    const { config, ports, unitStates } = this.#context;
-    const hasStarted = daemonsOf(config).every(unit => isUp(unitStates.get(unit)));
-    const isPassed = unitStates.get(gateUnit)?.activeState === 'activating';
-    if (isPassed && hasStarted) await openGate(ports);
-    if (ports.clock.now() >= this.#reviewAt) await this.#carryOnParked();
+  /** Returns undefined while the run waits in front of a shut gate. */
+  #stateOutsideWait(): GateState | undefined {
+    const { config, unitStates, progress } = this.#context;
+    const activeState = unitStates.get(gateUnit)?.activeState;
+    if (!isGateShut(this.#context)) {
+      if (activeState !== 'activating') return { is: 'open' };
+      return { is: 'passed', areDaemonsUp: daemonsOf(config).every(unit => isUp(unitStates.get(unit))) };
+    }
+    if (activeState === 'deactivating') return { is: 'ending' };
+    return this.#isStarting ? { is: 'starting', hasHandledService: progress.handled.size > 0 } : undefined;
+  }
+
+  /** Updates the list and the times of the wait, lets a service pass that has its turn, and returns the new state. */
+  async #advanceWait(): Promise<GateState> {
+    // The fallback or a removal of muster may park the jobs, and muster has to carry on from there.
+    this.#reviewAt = 0;
+    const graph = await this.#updateJobs();
+    if (graph.size === 0) return { is: 'ending' };
+    const passing = this.#passing;
+    const isBlocked = passing !== undefined && !(await letPass(passing, graph, this.#context.ports.systemd));
+    await this.bootWait.update(graph);
+    const state: GateState = isBlocked ? { is: 'blocked' } : await this.bootWait.readState(graph);
+
+    // The prerequisites or a request may have come while muster asked systemd. `letThrough` then opens the gate.
+    if (this.#isStarting) return { is: 'starting', hasHandledService: false };
+    return this.bootWait.isRequested ? { is: 'requested' } : state;
+  }
+
+  async #act(action: GateAction): Promise<void> {
+    const { ports, wakeup } = this.#context;
+    switch (action) {
+      case 'none':
+        return;
+      case 'keep-queued':
+        return this.#prepareForRequest();
+      case 'listen':
+        return this.#listenOrPark();
+      case 'heed-request':
+        await this.bootWait.listen();
+        // muster opens the gate even if it could not tell the fallback.
+        await this.bootWait.heedRequest();
+        return wakeup.poke();
+      case 'wake-run':
+        return wakeup.poke();
+      case 'park':
+        return this.#endBoot(this.#graph);
+      case 'reopen':
+        return this.#reopen();
+      case 'stop-gate':
+        await openGate(ports);
+        return this.#reviewParked();
+      case 'review-parked':
+        return this.#reviewParked();
+    }
+  }
+
+  async #listenOrPark(): Promise<void> {
+    await this.#prepareForRequest();
+    await this.bootWait.listen();
+    if (!this.bootWait.isListening && !this.#isStarting) await this.#endBoot(this.#graph);
+  }
+
+  async #prepareForRequest(): Promise<void> {
+    // A reload would let the jobs run that wait for the passing service.
+    if (this.#passing === undefined) await this.#prepareLateStart();
+  }
+
+  async #reviewParked(): Promise<void> {
+    if (this.#context.ports.clock.now() >= this.#reviewAt) await this.#carryOnParked();
   }
 
   /** Opens a gate that has shut again although muster is already starting the cluster. */
   async #reopen(): Promise<void> {
-    if (this.#context.progress.handled.size === 0) return;
-    const graph = await this.#look();
+    const graph = await this.#updateJobs();
     if (graph.size === 0) return;
     await this.#parkOutOfTurn(graph);
     await openGate(this.#context.ports);
   }
 
-  async #tendShutGate(): Promise<void> {
-    const { ports, wakeup } = this.#context;
-    // The fallback or a removal of muster may park the jobs, and muster has to carry on from there.
-    this.#reviewAt = 0;
-    const graph = await this.#look();
-    if (graph.size === 0) return;
-    const isStuck = this.#passing !== undefined && !(await letPass(this.#passing, graph, ports.systemd));
-    const isOver = isStuck || (await this.bootWait.isOver(graph));
-    // The prerequisites may have been met while muster asked systemd about the jobs.
-    if (this.#isStarting) return;
-    if (this.bootWait.isRequested) wakeup.poke();
-    else if (isOver) await this.#endBoot(graph);
-    // A reload would let the jobs run that wait for the passing service.
-    else if (this.bootWait.isListening && this.#passing === undefined) await this.#prepareLateStart();
+  #readGraph(): Promise<JobGraph> {
+    return this.#firstGraph ?? jobsBehindTheGate(this.#context.ports.systemd);
   }
 
   /** Reads the jobs behind the gate, and brings the list of waiting units up to date if they have changed. */
-  async #look(): Promise<JobGraph> {
-    const { ports, wakeup } = this.#context;
-    const graph = await jobsBehindTheGate(ports.systemd);
+  async #updateJobs(): Promise<JobGraph> {
+    const { wakeup } = this.#context;
+    const graph = await this.#readGraph();
     const isSame = graph.size === this.#graph.size && [...graph.keys()].every(unit => this.#graph.has(unit));
     if (graph.size > 0 && !isSame) {
       await this.#waiting.dropStopped();
@@ -325,7 +416,7 @@ export class BootQueue {
     let states = own.flatMap(unit => unitStates.get(unit) ?? []);
     const isKnown = this.#graph.size > 0 && states.every(({ job }) => job?.type === 'start');
     if (isGateShut(this.#context) && !(isKnown && hasOnlyDaemons(this.#context))) {
-      await this.#parkOutOfTurn(await this.#look());
+      await this.#parkOutOfTurn(await this.#updateJobs());
       states = await ports.systemd.list(own);
     }
 
@@ -335,10 +426,10 @@ export class BootQueue {
     stop.signal.throwIfAborted();
     const gate = unitStates.get(gateUnit);
     if (gate?.job && gate.activeState !== 'deactivating') {
-      this.openedFor = this.bootWait.isRequested ? 'request' : 'prerequisites';
+      this.#phase = { is: 'starting', openedFor: this.bootWait.isRequested ? 'request' : 'prerequisites' };
       // Do not wait for the answer. corosync could start meanwhile, and muster would think that somebody else did that.
-      passGate(gate.job.id, ports).catch(logError);
-      this.#inTurn(() => this.#waiting.dropStopped()).catch(logError);
+      this.#inBackground(passGate(gate.job.id, ports));
+      this.#inBackground(this.#inTurn(() => this.#waiting.dropStopped()));
     }
     if (areQueued) this.#follow(states);
   }
@@ -366,7 +457,7 @@ export class BootQueue {
     const services = config.services.filter(({ unit }) => clusterDaemons.includes(unit) || later.includes(unit));
     const queued = await this.#readQueued(graph, services);
     await park(
-      queued.filter(one => !one.comesWithDaemon && (one.isLate || later.includes(one.unit))),
+      queued.filter(entry => !entry.comesWithDaemon && (entry.isLate || later.includes(entry.unit))),
       ports,
     );
   }
@@ -379,7 +470,9 @@ export class BootQueue {
     const [requested, waiting] = await ports.systemd.list([requestedTarget, waitingTarget]);
     if (isUp(requested) && (this.bootWait.isListening || !isUp(waiting))) {
       await this.#waiting.leaveToNextStart();
-      return openGate(ports);
+      await openGate(ports);
+      this.#graph = new Map();
+      return;
     }
 
     const parked = await park(queued, ports);
@@ -393,7 +486,7 @@ export class BootQueue {
     this.#review();
     noteParked(
       this.#context,
-      parked.filter(one => one.role !== 'own' && !this.#ended.isDue(one)),
+      parked.filter(entry => entry.role !== 'own' && !this.#ended.isDue(entry)),
     );
   }
 
@@ -420,6 +513,11 @@ export class BootQueue {
     const found = await unitsBehindTheGate(graph, services, this.#context.ports.systemd);
     // Never delay a prerequisite's unit until the services of muster.yaml have started. One of those services may wait
     // for that unit, so neither would start.
-    return found.map(one => (awaited.has(one.unit) ? { ...one, isLate: false } : one));
+    return found.map(entry => (awaited.has(entry.unit) ? { ...entry, isLate: false } : entry));
   }
+}
+
+function ignoreSystemdError(error: unknown): void {
+  if (!(error instanceof SystemdError)) throw error;
+  logError(error);
 }

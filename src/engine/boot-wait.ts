@@ -1,7 +1,4 @@
-/**
- * Decides how long the boot waits with all its jobs queued. That is only for the plain wait, and only once in a boot.
- * Whatever else happens ends it, because a node with parked jobs blocks nobody.
- */
+/** Keeps the times of a boot that waits behind the shut gate, and reads the facts for decide-gate.ts. */
 import { waitsOutside, type JobGraph } from '../gate/behind-the-gate.ts';
 import { boundPrerequisites } from '../gate/needed-units.ts';
 import { isRequestOfPrerequisite } from '../gate/requesters.ts';
@@ -12,14 +9,26 @@ import { awaitedUnits } from '../config/prerequisite-units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isInactive, isUp, startIsQueued } from '../systemd/systemd.ts';
 import { daemonsOf, isGateShut, isRestarted, type RunContext } from './context.ts';
+import type { GateState, WaitFacts } from './decide-gate.ts';
 
 /**
  * For this long, muster neither parks nor heeds a request for the cluster. Most prerequisites are met sooner, and a timer
  * that fires early in the boot must not skip them.
  */
 const quietTime: Milliseconds = 3000;
-/** muster gets this long to judge the stop that has taken a daemon's job. Its own parking would look like more stops. */
+/** muster gets this long to judge the stop that has taken a daemon's job. */
 const judgingTime: Milliseconds = 2000;
+
+/** The wait behind one job of the gate. */
+interface Wait {
+  readonly gateJob: number;
+  /** What the record of this boot says. The fallback and later attempts of muster.service read it. */
+  record: 'none' | 'listening' | 'waited-before';
+  /** The time since which the gate is the only job ahead of the daemons. */
+  since: Milliseconds;
+  /** The latest time at which muster saw the unit of a prerequisite delay the boot. */
+  delayedAt?: Milliseconds;
+}
 
 export class BootWait {
   /** Set this while corosync.conf has a mistake, which no wait mends. */
@@ -27,12 +36,9 @@ export class BootWait {
   readonly #context: RunContext;
   /** The time at which the first attempt of muster.service began. */
   readonly #triesSince: Milliseconds;
-  #gateJob = 0;
+  #wait: Wait = { gateJob: 0, record: 'none', since: 0 };
+  /** The time since which muster-waiting.target shows a stop. */
   #stoppedAt: Milliseconds | undefined;
-  /** The time since which the gate is the only job ahead of the daemons. */
-  #since: Milliseconds = 0;
-  /** `listening` means that a request opens the gate, and `spent` that this boot has waited before. */
-  #state: 'quiet' | 'listening' | 'spent' = 'quiet';
 
   constructor(context: RunContext) {
     this.#context = context;
@@ -41,13 +47,13 @@ export class BootWait {
 
   /** True if the boot has waited beyond its first seconds. */
   get isListening(): boolean {
-    return this.#state === 'listening';
+    return this.#wait.record === 'listening';
   }
 
   /** True if somebody's start of a daemon waits behind the gate, and muster has to let it through. */
   get isRequested(): boolean {
     const { unitStates } = this.#context;
-    if (!this.isListening || unitStates.get(gateUnit)?.job?.id !== this.#gateJob) return false;
+    if (!this.isListening || unitStates.get(gateUnit)?.job?.id !== this.#wait.gateJob) return false;
     return isUp(unitStates.get(requestedTarget));
   }
 
@@ -56,62 +62,110 @@ export class BootWait {
     return Math.min(this.#triesSince + this.#context.config.bootWait, this.#deadlineAt);
   }
 
-  /** True if muster has to park the jobs of `graph` now. Call this often while the gate is shut. */
-  async isOver(graph: JobGraph): Promise<boolean> {
-    const { config, ports } = this.#context;
-    await this.#recall();
-    // The first attempt ends by itself at the deadline, unless only optional prerequisites are missing.
-    const isLate = isRestarted(this.#context) && ports.clock.now() >= this.#deadlineAt;
-    if (!this.isListening) {
-      if (!isLate && (await this.#hasJobsAhead(graph))) this.#since = ports.clock.now();
-      if (ports.clock.now() < this.#since + Math.min(quietTime, config.bootWait)) return false;
+  /** Brings the times up to date. `graph` has the jobs behind the gate. */
+  async update(graph: JobGraph): Promise<void> {
+    const { clock } = this.#context.ports;
+    const before = this.#wait;
+    await this.loadRecord();
+    const wait = this.#wait;
+    const hasJustBegun = wait !== before;
+    if (this.isListening) {
+      const isEndNear = !this.#isWithin(this.#context.config.bootWait - quietTime, wait.since);
+      if (isEndNear && (await this.#isDelayedByPrerequisite(graph))) wait.delayedAt = clock.now();
+    } else if (!hasJustBegun && !this.#isLate && (await this.#hasJobsAhead(graph))) {
+      wait.since = clock.now();
     }
-    if (this.#isStopBeingJudged() || (await this.#heedRequestOfPrerequisite())) return false;
-    return !(await this.#mayGoOn(graph, isLate)) || !(await this.#listen());
+    this.#stoppedAt = !this.#isQuiet && this.#showsStop ? (this.#stoppedAt ?? clock.now()) : undefined;
   }
 
-  /** True if the jobs stay queued for the next attempt of muster.service, as after a login that has failed once. */
-  async outlastsAttempt(graph: JobGraph): Promise<boolean> {
-    const { config, ports } = this.#context;
-    await this.#recall();
-    if (await this.#heedRequestOfPrerequisite()) return true;
-    // This attempt still has to start pcsd.
-    const holdsPcsdBack = config.services.some(({ unit, evenIfHeld }) => evenIfHeld && graph.has(unit));
-    if (holdsPcsdBack || !(await this.#mayGoOn(graph, ports.clock.now() >= this.#deadlineAt))) return false;
-    return (await this.#hasJobsAhead(graph)) || this.#listen();
+  /** Finds out, once for each job of the gate, whether an earlier attempt has begun this wait. */
+  async loadRecord(): Promise<void> {
+    const { unitStates, ports } = this.#context;
+    const gateJob = unitStates.get(gateUnit)?.job?.id;
+    if (gateJob === undefined || gateJob === this.#wait.gateJob) return;
+
+    const saved = await readWaitRecord(ports);
+    if (saved?.gateJob === gateJob) this.#wait = { ...saved, record: 'listening' };
+    else this.#wait = { gateJob, record: saved ? 'waited-before' : 'none', since: ports.clock.now() };
   }
 
-  /** Heeds a request at once, because a stop has come before it. No timer does that. */
+  /** Has muster and its fallback listen for requests. Nobody listens if the record cannot be written. */
+  async listen(): Promise<void> {
+    if (await writeWaitRecord(this.#wait, this.#context.ports)) this.#wait.record = 'listening';
+  }
+
+  /** Has muster heed a request at once, even in the first seconds and without its fallback. */
   async heedRequest(): Promise<void> {
     if (!isGateShut(this.#context)) return;
-    await this.#recall();
-    this.#state = 'listening';
+    await this.loadRecord();
+    this.#wait.record = 'listening';
   }
 
   /** Records that this boot waits no more, even if the gate shuts again. */
   async end(): Promise<void> {
-    await writeWaitRecord({ gateJob: 0, since: this.#since }, this.#context.ports);
+    await writeWaitRecord({ gateJob: 0, since: this.#wait.since }, this.#context.ports);
   }
 
-  /** Heeds an early request like a later one if a prerequisite would fail without it. Returns true if it does. */
-  async #heedRequestOfPrerequisite(): Promise<boolean> {
+  /** Returns the state of the wait in a run that goes on. This and all methods below change nothing. */
+  async readState(graph: JobGraph): Promise<GateState> {
+    if (this.#isQuiet) return { is: 'quiet' };
+    if (this.#isWithin(judgingTime, this.#stoppedAt)) return { is: 'judging-stop' };
+    return this.#stateWith(await this.#readFacts(graph), { hasJobsAhead: false });
+  }
+
+  /** Returns the state for the next attempt of muster.service, as after a login that has failed once. */
+  async readStateAtExit(graph: JobGraph): Promise<GateState> {
     const { config, ports } = this.#context;
-    if (this.isListening || !(await ports.systemd.list([requestedTarget])).some(isUp)) return false;
-    if (!(await isRequestOfPrerequisite(awaitedUnits(config), ports))) return false;
-    // muster opens the gate even if it cannot tell the fallback.
-    if (!(await this.#listen())) await this.heedRequest();
-    return true;
+    const facts = await this.#readFacts(graph);
+    const holdsPcsdBack = config.services.some(({ unit, evenIfHeld }) => evenIfHeld && graph.has(unit));
+    const blocksNeededUnit = holdsPcsdBack || facts.blocksNeededUnit;
+    const isPastDeadline = ports.clock.now() >= this.#deadlineAt;
+    const hasJobsAhead = await this.#hasJobsAhead(graph);
+    return this.#stateWith({ ...facts, blocksNeededUnit, isPastDeadline }, { hasJobsAhead });
   }
 
-  #isStopBeingJudged(): boolean {
-    const { unitStates, ports } = this.#context;
-    const target = unitStates.get(waitingTarget);
-    if (target?.loadState !== 'loaded' || (isUp(target) && !target.job)) {
-      this.#stoppedAt = undefined;
-      return false;
-    }
-    this.#stoppedAt ??= ports.clock.now();
-    return ports.clock.now() < this.#stoppedAt + judgingTime;
+  async #stateWith(facts: WaitFacts, { hasJobsAhead }: { readonly hasJobsAhead: boolean }): Promise<GateState> {
+    if (this.isListening) return { is: 'listening', ...facts };
+    return {
+      is: 'deciding',
+      ...facts,
+      hasJobsAhead,
+      hasWaitedBefore: this.#wait.record === 'waited-before',
+      canHearRequests: await this.#canHearRequests(),
+      isRequestedByPrerequisite: await this.#isRequestedByPrerequisite(),
+    };
+  }
+
+  async #readFacts(graph: JobGraph): Promise<WaitFacts> {
+    const { config, ports, progress } = this.#context;
+    return {
+      isPointless: this.isPointless,
+      hasDaemonLostJob: daemonsOf(config).some(unit => !graph.has(unit)),
+      blocksNeededUnit: [...awaitedUnits(config, { beforeCorosync: true })].some(unit => graph.has(unit)),
+      isPastDeadline: this.#isLate,
+      isPaused: ports.clock.now() < progress.pausedUntil,
+      isPastBootWait: this.#isPastBootWait,
+      // The entries that depend on that unit need a moment to be met too.
+      isDelayedByPrerequisite: this.#isWithin(quietTime, this.#wait.delayedAt),
+      wouldStopPrerequisite: await this.#wouldStopPrerequisite(graph),
+    };
+  }
+
+  #isWithin(duration: Milliseconds, since: Milliseconds | undefined): boolean {
+    return since !== undefined && this.#context.ports.clock.now() < since + duration;
+  }
+
+  get #isQuiet(): boolean {
+    return !this.isListening && this.#isWithin(quietTime, this.#wait.since) && !this.#isPastBootWait;
+  }
+
+  get #isPastBootWait(): boolean {
+    return !this.#isWithin(this.#context.config.bootWait, this.#wait.since);
+  }
+
+  /** The first attempt is never late, because it ends by itself at the deadline or starts without optional entries. */
+  get #isLate(): boolean {
+    return isRestarted(this.#context) && this.#context.ports.clock.now() >= this.#deadlineAt;
   }
 
   get #deadlineAt(): Milliseconds {
@@ -119,35 +173,28 @@ export class BootWait {
     return this.#triesSince + (isRestarted(this.#context) ? firstDeadline : config.deadline);
   }
 
-  /** Finds out, once for each job of the gate, whether an earlier attempt has begun this wait. */
-  async #recall(): Promise<void> {
-    const { unitStates, ports } = this.#context;
-    const gateJob = unitStates.get(gateUnit)?.job?.id;
-    if (gateJob === undefined || gateJob === this.#gateJob) return;
-
-    const record = await readWaitRecord(ports);
-    this.#gateJob = gateJob;
-    if (record?.gateJob === gateJob) {
-      this.#state = 'listening';
-      this.#since = record.since;
-    } else {
-      this.#state = record ? 'spent' : 'quiet';
-      this.#since = ports.clock.now();
-    }
+  get #showsStop(): boolean {
+    const target = this.#context.unitStates.get(waitingTarget);
+    return target?.loadState === 'loaded' && (!isUp(target) || target.job !== undefined);
   }
 
-  async #mayGoOn(graph: JobGraph, isPastDeadline: boolean): Promise<boolean> {
-    const { config, ports, progress } = this.#context;
-    const now = ports.clock.now();
-    if (this.#state === 'spent' || this.isPointless) return false;
-    const isTimeUp = isPastDeadline || now >= this.#since + config.bootWait || now < progress.pausedUntil;
-    if (isTimeUp && !(await this.#wouldStopPrerequisite(graph))) return false;
-    if (daemonsOf(config).some(unit => !graph.has(unit))) return false;
-    if ([...awaitedUnits(config, { beforeCorosync: true })].some(unit => graph.has(unit))) return false;
-    return this.isListening || this.#canHearRequests();
+  async #isRequestedByPrerequisite(): Promise<boolean> {
+    const { config, ports } = this.#context;
+    if (!(await ports.systemd.list([requestedTarget])).some(isUp)) return false;
+    return isRequestOfPrerequisite(awaitedUnits(config), ports);
   }
 
-  /** True if parking would stop a service that the cluster waits for, so that its port would never open. */
+  async #isDelayedByPrerequisite(graph: JobGraph): Promise<boolean> {
+    const { config, ports } = this.#context;
+    const awaited = [...awaitedUnits(config, { beforeCorosync: true })];
+    // Parking is of use if it lets people log in.
+    if (awaited.length === 0 || graph.has('systemd-user-sessions.service')) return false;
+    const [target, ...units] = await ports.systemd.list(['multi-user.target', ...awaited]);
+    if (!target?.job) return false;
+    const ahead = await ports.systemd.jobsBefore(target.job.id);
+    return units.some(({ id }) => !graph.has(id) && ahead.includes(`${id}/start`));
+  }
+
   async #wouldStopPrerequisite(graph: JobGraph): Promise<boolean> {
     const { config, ports, progress } = this.#context;
     const awaited = awaitedUnits(config, { beforeCorosync: true });
@@ -167,14 +214,6 @@ export class BootWait {
     if (state !== 'starting' || !isUp(boot) || isUp(requested) || requested?.loadState !== 'loaded') return false;
     const areLinked = daemonsOf(config).every(unit => progress.facts.get(unit)?.wants.includes(unparkUnit));
     return areLinked && unpark.wants.includes(requestedTarget);
-  }
-
-  /** Returns false if the fallback cannot be told to listen too. */
-  async #listen(): Promise<boolean> {
-    if (this.isListening) return true;
-    if (!(await writeWaitRecord({ gateJob: this.#gateJob, since: this.#since }, this.#context.ports))) return false;
-    this.#state = 'listening';
-    return true;
   }
 
   /** True if a daemon waits for a job that the gate does not block. That job would delay the boot without muster too. */

@@ -3,6 +3,7 @@
  * `ExecStartPost=systemctl start pacemaker` would fail with it.
  */
 import { settleAll } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import { clusterDaemons } from '../cluster/units.ts';
 import type { Files, Ports } from '../ports.ts';
 import { unitOfProcess } from '../systemd/process-unit.ts';
@@ -27,7 +28,7 @@ export async function isRequestOfPrerequisite(
 
 /** Returns the units with a process that starts the cluster. systemd does not say who waits for a job. */
 async function findRequesters(files: Files): Promise<string[]> {
-  const pids = ((await files.list('/proc')) ?? []).filter(name => /^\d+$/.test(name));
+  const pids = ((await files.list('/proc').catch(logError)) ?? []).filter(name => /^\d+$/.test(name));
   // A process may end while muster reads its files.
   const results = await settleAll(
     pids.map(async pid => ((await startsCluster(pid, files)) ? unitOfProcess(pid, files) : undefined)),

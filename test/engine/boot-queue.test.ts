@@ -1,5 +1,5 @@
 /** Whole runs of muster.service in a boot whose gate is shut. Nothing plays muster-unpark.service or the fallback here. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { writeParked } from '../../src/gate/parked-list.ts';
 import { bootUnit, gateUnit, runFolder } from '../../src/gate/units.ts';
 import { corosync, pacemaker, pcsd } from '../../src/cluster/units.ts';
@@ -155,6 +155,23 @@ describe('in a wait beyond `bootWait: 3s`', () => {
     expect((await one.run('up')).code).toBe(3);
     expect(one.started()).toEqual([pcsd, multiUser]);
   });
+});
+
+test('with nothing to wait for, muster reads the jobs behind the gate once', async () => {
+  const node = await lateBy(0);
+  const jobsAfter = vi.spyOn(node.world.systemd, 'jobsAfter');
+  await node.run('up');
+  const asked = jobsAfter.mock.calls.flat();
+  expect(asked).toEqual([...new Set(asked)]);
+});
+
+test('a bug in the loop that watches the gate is an unhandled rejection, so that muster crashes', async () => {
+  const node = await lateBy(10_000);
+  const bug = new TypeError('a bug');
+  node.at(5000, () => vi.spyOn(node.world.systemd, 'jobsAfter').mockRejectedValueOnce(bug));
+  const unhandled = new Promise(resolve => process.once('unhandledRejection', resolve));
+  await node.run('up');
+  expect(await unhandled).toBe(bug);
 });
 
 test('a request that parking has cancelled still starts the cluster', async () => {

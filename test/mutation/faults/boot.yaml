@@ -102,36 +102,36 @@ src/engine/boot-wait.ts:
   test: test/engine/boot-wait.test.ts
   parked-behind-other-job:
     means: the boot is called finished while the cluster only waits for what it also waits for without muster
-    code: '!isLate && (await this.#hasJobsAhead(graph))'
+    code: '!this.#isLate && (await this.#hasJobsAhead(graph))'
     becomes: 'false'
   boot-wait-begins-anew:
     means: each attempt lets the boot wait for the whole bootWait again
-    code: this.#since = record.since;
-    becomes: this.#since = ports.clock.now();
+    code: '{ ...saved,'
+    becomes: '{ gateJob, since: ports.clock.now(),'
   pcsd-held-between-attempts:
     means: pcsd stays behind the gate after a failed attempt
-    code: if (holdsPcsdBack ||
-    becomes: if (
+    code: holdsPcsdBack ||
+    becomes: ''
   boot-waits-through-pause:
     means: cron and monitoring stay down for the whole pause after a crash
-    code: '|| now < progress.pausedUntil'
-    becomes: ''
+    code: ports.clock.now() < progress.pausedUntil
+    becomes: 'false'
 
 src/engine/boot-queue.ts:
   test: test/engine/boot-queue.test.ts
   later-service-let-through:
     test: test/engine/turns.test.ts
     means: a service after pacemaker starts without what it requires
-    code: one.isLate || later.includes(one.unit)
-    becomes: one.isLate
+    code: entry.isLate || later.includes(entry.unit)
+    becomes: entry.isLate
   late-unit-let-through:
     test: test/engine/turns.test.ts
     means: a unit starts before the later service that it is ordered after
-    code: one.isLate || later.includes(one.unit)
-    becomes: later.includes(one.unit)
+    code: entry.isLate || later.includes(entry.unit)
+    becomes: later.includes(entry.unit)
   retry-parked:
     means: muster parks the jobs that it has just requested itself
-    code: this.#isStarting = true; this.#jobs.clear();
+    code: "this.#phase = { is: 'starting' }; this.#jobs.clear();"
     becomes: this.#jobs.clear();
   request-lost-in-parking:
     means: a start of the cluster during parking is lost

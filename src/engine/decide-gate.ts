@@ -1,0 +1,98 @@
+/**
+ * The states of the gate, and what muster does in each. docs/design.md draws them. The boot waits with all its jobs
+ * queued only in a plain wait, and only once. In doubt muster parks, because a node with parked jobs blocks nobody.
+ */
+
+/** Each state has the facts that its decision needs, so muster asks systemd for no others. */
+export type GateState =
+  /** In its first seconds, a wait neither ends the boot nor heeds a request for the cluster. */
+  | { readonly is: 'quiet' }
+  /** Those seconds or the attempt are over, and the boot either goes on waiting or ends. */
+  | ({ readonly is: 'deciding' } & WaitFacts & FirstFacts)
+  /** The boot waits. muster and its fallback let a request for the cluster through. */
+  | ({ readonly is: 'listening' } & WaitFacts)
+  /** Such a request has come. */
+  | { readonly is: 'requested' }
+  /** A stop has just reached a daemon. Parking would look like more stops to stop-orders.ts, which judges it. */
+  | { readonly is: 'judging-stop' }
+  /** A service before the daemons has its turn, but cannot pass the gate alone. */
+  | { readonly is: 'blocked' }
+  /** muster starts the cluster, and the gate is still shut or has shut again. */
+  | { readonly is: 'starting'; readonly hasHandledService: boolean }
+  /** muster has cancelled the gate's job, and the gate's process still sleeps. */
+  | { readonly is: 'passed'; readonly areDaemonsUp: boolean }
+  /** The gate's unit stops. Its script parks the jobs if nobody has opened the gate. */
+  | { readonly is: 'ending' }
+  /** No job waits for the gate. The jobs have run or are parked. */
+  | { readonly is: 'open' };
+
+export interface WaitFacts {
+  /** corosync.conf has a mistake, which no wait mends. */
+  readonly isPointless: boolean;
+  readonly hasDaemonLostJob: boolean;
+  /** The gate holds back the unit of a prerequisite, or a pcsd that the ending attempt still has to start. */
+  readonly blocksNeededUnit: boolean;
+  /** Parking would stop a service that the cluster waits for, so that its port would never open. */
+  readonly wouldStopPrerequisite: boolean;
+  readonly isPastDeadline: boolean;
+  /** The node pauses after a crash. */
+  readonly isPaused: boolean;
+  readonly isPastBootWait: boolean;
+  /** The unit of a prerequisite delays the boot by itself, so parking would not end the boot. */
+  readonly isDelayedByPrerequisite: boolean;
+}
+
+/** These facts matter only until muster listens. */
+export interface FirstFacts {
+  /** A prerequisite has requested the cluster, and would fail if parking cancelled that. */
+  readonly isRequestedByPrerequisite: boolean;
+  /** This boot has waited before, and the gate has shut again. */
+  readonly hasWaitedBefore: boolean;
+  readonly canHearRequests: boolean;
+  /** The attempt ends while other jobs are ahead of the daemons, so `bootWait` has not begun. */
+  readonly hasJobsAhead: boolean;
+}
+
+/** boot-queue.ts carries these out. */
+export type GateAction =
+  | 'none'
+  | 'keep-queued'
+  | 'listen'
+  | 'heed-request'
+  | 'wake-run'
+  | 'park'
+  | 'reopen'
+  | 'stop-gate'
+  | 'review-parked';
+
+export function decideGate(state: GateState): GateAction {
+  switch (state.is) {
+    case 'quiet':
+    case 'judging-stop':
+    case 'ending':
+      return 'none';
+    case 'deciding':
+      if (state.isRequestedByPrerequisite) return 'heed-request';
+      if (state.hasWaitedBefore || !state.canHearRequests || mustEndBoot(state)) return 'park';
+      return state.hasJobsAhead ? 'keep-queued' : 'listen';
+    case 'listening':
+      return mustEndBoot(state) ? 'park' : 'keep-queued';
+    case 'requested':
+      return 'wake-run';
+    case 'blocked':
+      return 'park';
+    case 'starting':
+      return state.hasHandledService ? 'reopen' : 'none';
+    case 'passed':
+      return state.areDaemonsUp ? 'stop-gate' : 'review-parked';
+    case 'open':
+      return 'review-parked';
+  }
+}
+
+function mustEndBoot(facts: WaitFacts): boolean {
+  if (facts.isPointless || facts.hasDaemonLostJob || facts.blocksNeededUnit) return true;
+  if (facts.wouldStopPrerequisite) return false;
+  if (facts.isPastDeadline || facts.isPaused) return true;
+  return facts.isPastBootWait && !facts.isDelayedByPrerequisite;
+}
