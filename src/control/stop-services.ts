@@ -42,7 +42,7 @@ export function printObjections(
   const { columns } = caller.errStyle;
   const lines = objections.flatMap(({ code, message, remedy }) => [
     `  ${code}: ${message}`,
-    ...wrapSteps('    -> ', remedy, columns),
+    ...(remedy === '' ? [] : wrapSteps('    -> ', remedy, columns)),
   ]);
   caller.complain([`muster: ${first}`, ...lines, ...last].join('\n'));
 }
