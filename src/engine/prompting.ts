@@ -4,11 +4,13 @@
  */
 import { readCib, unitsOfResource } from '../cluster/cib.ts';
 import { keepNeeded } from '../gate/needed-units.ts';
+import { onceUnit } from '../gate/units.ts';
 import type { Action, UnitToStart } from '../kinds/condition.ts';
 import { ignoreAbort, scope, untilAborted, within } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import {
+  isInactive,
   restartIsDue,
   SystemdError,
   type Job,
@@ -61,7 +63,7 @@ export async function repeatAction(
 /**
  * Starts the unit of a prerequisite with `start: true`, unless the prerequisite is met or the unit needs the
  * cluster. Resolves once muster has requested the start or decided against it. At boot, muster starts the unit again
- * after each failure.
+ * after each failure, and after `systemctl isolate` has stopped it.
  */
 export async function startPrerequisite(
   context: RunContext,
@@ -97,9 +99,10 @@ async function startAfterFailures(
   const { signal } = prompted;
   let job = first;
   for (let pause = firstPause; ; pause = Math.min(longestPause, 2 * pause)) {
+    const requestedAt = context.ports.clock.now();
     const ended = job?.ended.catch(logError);
     const end = ended && (await untilAborted(ended, signal));
-    await untilStartIsDue(context, toStart.unit, end, signal);
+    await untilStartIsDue(context, toStart.unit, { requestedAt, end }, signal);
 
     do await context.ports.clock.sleep(pause, signal);
     while (!prompted.isAwaited());
@@ -109,13 +112,14 @@ async function startAfterFailures(
 }
 
 /**
- * Resolves when the unit has failed. A later attempt of muster.service may last long, so there it also resolves after each
- * deadline, as a new attempt would. That repeats a start that systemd has refused or somebody has cancelled.
+ * Resolves when the unit has failed, or an isolate has stopped it. A later attempt of muster.service may last long, so
+ * there it also resolves after each deadline, as a new attempt would. That repeats a start that systemd has refused or
+ * somebody has cancelled.
  */
 async function untilStartIsDue(
   context: RunContext,
   unit: string,
-  end: JobEnd | undefined,
+  { requestedAt, end }: { readonly requestedAt: Milliseconds; readonly end: JobEnd | undefined },
   signal: AbortSignal,
 ): Promise<void> {
   // A unit whose device never appeared stays `inactive`, so only its job shows the failure.
@@ -123,14 +127,28 @@ async function untilStartIsDue(
 
   const { unitStates, config, ports } = context;
   using listening = scope(signal);
-  const failure = Promise.withResolvers<UnitState>();
+  const due = Promise.withResolvers<UnitState>();
+  unitStates.follow([unit]).catch(logError);
+  const checkForIsolate = async (state: UnitState): Promise<void> => {
+    if (await hasIsolatedSince(context, requestedAt)) due.resolve(state);
+  };
+  unitStates.when(unit, isInactive, state => void checkForIsolate(state).catch(logError), listening.signal);
   // A cancelled job means that somebody has stopped the unit, although a oneshot then shows as failed.
   if (end?.result !== 'canceled') {
-    unitStates.follow([unit]).catch(logError);
     const hasFailed = (state: UnitState): boolean => state.activeState === 'failed' && !restartIsDue(state);
-    unitStates.when(unit, hasFailed, failure.resolve, listening.signal);
+    unitStates.when(unit, hasFailed, due.resolve, listening.signal);
   }
-  await within(failure.promise, isRestarted(context) ? config.deadline : Infinity, ports.clock, signal);
+  await within(due.promise, isRestarted(context) ? config.deadline : Infinity, ports.clock, signal);
+}
+
+/**
+ * True if systemd has queued the jobs of the boot again while the cluster waits. Most of them merge with the jobs behind
+ * the gate, but that of muster-once.service is new each time.
+ */
+async function hasIsolatedSince({ ports, progress }: RunContext, since: Milliseconds): Promise<boolean> {
+  if (!progress.isUntouched) return false;
+  const { job, conditionAt } = await ports.systemd.unit(onceUnit);
+  return job !== undefined || conditionAt > since;
 }
 
 /**

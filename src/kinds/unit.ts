@@ -92,7 +92,8 @@ export const unit = eventKind({
       const condition = conditionWith(unitRules(state));
       return run ? withFirstStart(condition, toStart, run) : condition;
     }
-    const condition = conditionWith(startsAgain ? startedAgain(unitRules(state)) : unitRules(state));
+    const afterStart = startedByMuster(unitRules(state));
+    const condition = conditionWith(startsAgain ? startedAgain(afterStart) : afterStart);
     return { ...condition, look: signal => conditionWith(beforeStart).look(signal), starts: [toStart] };
   },
 });
@@ -150,6 +151,18 @@ function unitRules(wanted: WantedState, yetToStart = false): UnitRules {
       if (yetToStart && !details.refuseManualStart && loadState === 'loaded' && isInactive(details))
         return unmet(`${name} ${whyServiceDown(details).fact}`, 'muster starts it in the next run');
       return explainDown(details, context.starters);
+    },
+  };
+}
+
+/** Keeps muster from advising `start: true` for an entry that has it. */
+function startedByMuster(rules: UnitRules): UnitRules {
+  return {
+    ...rules,
+    async byDetails(details, context) {
+      const seen = await rules.byDetails(details, context);
+      if (seen.reasonCode !== 'not-started' || details.refuseManualStart) return seen;
+      return { ...seen, hint: `to start it: systemctl start ${shellQuote(details.name)}` };
     },
   };
 }

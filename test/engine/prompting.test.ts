@@ -211,6 +211,29 @@ describe('start: true at boot', () => {
       comes: [...starts(0, 3), ...onlyPcsd('30s', 'late 124')],
     },
     {
+      title: 'leaves a unit down that was stopped after its start, and says how to start it',
+      trigger: 'boot',
+      deadline: '30s',
+      needs: { lun: event('met 10s'), store: started({ starts: [works] }) },
+      happens: { '5s': ({ systemd }) => systemd.administrator.stop('store.service') },
+      comes: [...starts(0), ...onlyPcsd('30s', 'late 124')],
+      advises: /to start it: systemctl start store\.service/,
+    },
+    {
+      title: 'starts a unit again that an isolate has stopped',
+      trigger: 'boot',
+      needs: { lun: event('met 10s'), store: started({ starts: [works] }) },
+      happens: {
+        '5s': ({ systemd }) => {
+          systemd.write({ name: 'muster-once.service', type: 'oneshot', starts: [{ takes: 100 }] });
+          systemd.daemonReload();
+          systemd.administrator.start('muster-once.service');
+          systemd.administrator.stop('store.service');
+        },
+      },
+      comes: [...starts(0, 7), ...bringsUp('10s')],
+    },
+    {
       title: 'a long attempt repeats a cancelled start after each deadline, as a new attempt would',
       attempt: 5,
       tried: '7200s',
