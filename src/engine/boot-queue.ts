@@ -147,7 +147,9 @@ export class BootQueue {
   /** Enters a wait for prerequisites, which may need a parked unit. */
   startWaiting(): void {
     this.#phase = { is: 'waiting' };
-    this.#review();
+    // A shut gate is checked soon anyway, and another check now would delay a boot with nothing to wait for.
+    if (isGateShut(this.#context)) this.#reviewAt = 0;
+    else this.#review();
   }
 
   /** Enters another attempt to start corosync, whose jobs muster must not park. */

@@ -165,17 +165,23 @@ test.each([
   expect(await timesOf(node)).toEqual([endsAt, 200_300]);
 });
 
-describe('beside a unit that delays multi-user.target for 105s, the boot ends', () => {
-  const store: VirtualUnit = { name: 'store.service', starts: [{ takes: 105_250 }] };
+describe('beside a unit that delays multi-user.target for 15s, the boot ends', () => {
+  const store: VirtualUnit = {
+    name: 'store.service',
+    type: 'oneshot',
+    remainAfterExit: true,
+    starts: [{ takes: 15_250 }],
+  };
   const logins: VirtualUnit = { ...follows, name: 'systemd-user-sessions.service' };
-  const awaitsStore = 'version: 1\nprerequisites: { store: { unit: store }, data: { path: /srv/data } }\n';
+  const awaitsStore =
+    'version: 1\nbootWait: 10s\nprerequisites: { store: { unit: store }, data: { path: /srv/data } }\n';
 
   test.each([
-    ['with the cluster if it is the last prerequisite', awaitsStore, 0, [], 105_550],
-    ['3s after it if another prerequisite is missing', awaitsStore, 200_000, [], 108_000],
-    ['parked if the deadline passes', `${awaitsStore}deadline: 100s\n`, 0, [], 105_250],
-    ['parked if logins wait for the cluster', awaitsStore, 200_000, [logins], 105_250],
-    ['parked if it is no prerequisite', waitsForData(), 200_000, [], 105_250],
+    ['with the cluster if it is the last prerequisite', awaitsStore, 0, [], 15_550],
+    ['3s after it if another prerequisite is missing', awaitsStore, 20_000, [], 18_000],
+    ['parked if the deadline passes', `${awaitsStore}deadline: 12s\n`, 20_000, [], 15_250],
+    ['parked if logins wait for the cluster', awaitsStore, 20_000, [logins], 15_250],
+    ['parked if it is no prerequisite', waitsForData('bootWait: 10s\n'), 20_000, [], 15_250],
   ])('%s', async (_, file, dataAt, others, endsAt) => {
     const [ended] = await timesOf(await lateBy(dataAt, { file, enabled: [store, ...others] }));
     expect(ended).toBe(endsAt);
