@@ -1,6 +1,6 @@
-// Writes the units as they are on a node: node scripts/write-units.ts byHand|packaged FOLDER
+// Writes the units and their scripts as they are on a node: node scripts/write-units.ts byHand|packaged FOLDER
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { units } from '../src/setup/embedded.ts';
+import { units, unitScripts } from '../src/setup/embedded.ts';
 import { byHand, filled, packaged } from '../src/setup/layout.ts';
 
 const layouts = { byHand, packaged };
@@ -8,6 +8,7 @@ const layouts = { byHand, packaged };
 export function writeUnits(way: keyof typeof layouts, folder: string): void {
   mkdirSync(folder, { recursive: true });
   for (const [name, text] of Object.entries(units)) writeFileSync(`${folder}/${name}`, filled(text, layouts[way]));
+  for (const [name, text] of Object.entries(unitScripts)) writeFileSync(`${folder}/${name}`, text);
 }
 
 if (process.argv[1] === import.meta.filename) {

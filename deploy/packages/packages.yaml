@@ -77,7 +77,7 @@ files:
   - { to: /usr/share/doc/muster, kind: folder }
   - { to: /usr/sbin/muster, from: 'made:muster', mode: '755' }
   - { to: /usr/lib/muster/muster-guard, from: units/muster-guard, mode: '755' }
-  - { to: /usr/lib/muster/muster-fallback, from: units/muster-fallback, mode: '755' }
+  - { to: /usr/lib/muster/muster-fallback, from: 'made:units/muster-fallback', mode: '755' }
   - { to: /usr/lib/systemd/system/muster.service, from: 'made:units/muster.service' }
   - { to: /usr/lib/systemd/system/muster-boot.target, from: 'made:units/muster-boot.target' }
   - { to: /usr/lib/systemd/system/muster-catch-up.service, from: 'made:units/muster-catch-up.service' }

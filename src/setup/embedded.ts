@@ -3,6 +3,7 @@
  * (scripts/bundling.mjs) replaces this module with the texts themselves.
  */
 import { readdirSync, readFileSync } from 'node:fs';
+import { fallbackScript } from '../../scripts/fallback-script.ts';
 import { fileSchema, scenarioSchema } from '../../scripts/json-schema.ts';
 import { filePage, musterPage } from '../../scripts/man.ts';
 
@@ -18,7 +19,10 @@ const unitFolder = readdirSync(new URL('../../units', import.meta.url)).toSorted
  */
 export const units: Readonly<Record<string, string>> = inUnits(unitFolder.filter(name => name.includes('.')));
 /** The shell scripts that muster's systemd units run, by file name. */
-export const unitScripts: Readonly<Record<string, string>> = inUnits(unitFolder.filter(name => !name.includes('.')));
+export const unitScripts: Readonly<Record<string, string>> = {
+  'muster-fallback': fallbackScript(),
+  ...inUnits(['muster-guard']),
+};
 export const example = read('examples/muster.yaml');
 export const schemas = { file: json(fileSchema()), scenario: json(scenarioSchema()) };
 /**

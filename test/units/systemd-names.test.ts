@@ -21,7 +21,7 @@ async function writtenUnits(): Promise<string> {
 
 const sources = ['src', 'units', 'deploy', 'docs']
   .flatMap(folder => readdirSync(root + folder, { recursive: true, encoding: 'utf8' }).map(name => `${folder}/${name}`))
-  .filter(path => /\.(ts|ya?ml|md|service|target)$|\/muster-(guard|fallback)$|scripts\/\w+$/.test(path));
+  .filter(path => /\.(ts|ya?ml|md|service|target|sh)$|\/muster-guard$|scripts\/\w+$/.test(path));
 const hints = sources.map(path => (path.endsWith('.ts') ? withoutComments(read(path)) : read(path))).join('\n');
 
 function withoutComments(source: string): string {

@@ -1,4 +1,4 @@
-units/muster-fallback:
+units/muster-fallback/holds.sh:
   test: test/units/muster-fallback/contract.test.ts
   shell-release-ignored:
     means: a node that was released after a crash stays down if muster cannot run
@@ -8,15 +8,30 @@ units/muster-fallback:
     means: a node in a fence loop starts if muster cannot run
     code: '"tooMany":true'
     becomes: '"tooMany": true'
-  shell-finished-unit-owed:
-    means: a unit that has finished without the cluster runs a second time
-    code: has_word "$facts" InactiveExitTimestampMonotonic=0 || return 1
-    becomes: ''
   shell-disabled-cluster-starts:
     test: test/units/muster-fallback/fall-back.test.ts
     means: the fallback misses that the cluster was disabled during the wait
     code: grep -qs "^$unit own"
     becomes: grep -qsx "$unit own"
+
+units/muster-fallback/list.sh:
+  test: test/units/muster-fallback/contract.test.ts
+  shell-finished-unit-owed:
+    means: a unit that has finished without the cluster runs a second time
+    code: has_word "$facts" InactiveExitTimestampMonotonic=0 || return 1
+    becomes: ''
+  shell-backslash-lost:
+    test: test/units/muster-fallback/late-start.test.ts
+    means: a parked mount with a hyphen in its path never starts
+    code: '| while read -r unit words'
+    becomes: '| while read unit words'
+  shell-starts-masked:
+    means: the fallback requests a masked unit
+    code: '*Job=[1-9]* | *LoadState=masked*)'
+    becomes: '*Job=[1-9]*)'
+
+units/muster-fallback/watch.sh:
+  test: test/units/muster-fallback/contract.test.ts
   shell-slow-boot-counts:
     test: test/units/muster-fallback/time-limits.test.ts
     means: a long file system check before muster makes the cluster start without its prerequisites
@@ -42,39 +57,6 @@ units/muster-fallback:
     means: muster up by hand ends the watcher and the waiting boot
     code: '&& [ "$before" = ended ]'
     becomes: ''
-  shell-first-job-parked-first:
-    test: test/units/muster-fallback/gate-ended.test.ts
-    means: a unit runs without the cluster as soon as the job before it is gone
-    code: last_first="$unit $last_first"
-    becomes: last_first="$last_first $unit"
-  shell-backslash-lost:
-    test: test/units/muster-fallback/late-start.test.ts
-    means: a parked mount with a hyphen in its path never starts
-    code: '| while read -r unit words'
-    becomes: '| while read unit words'
-  shell-catch-up-too-early:
-    test: test/units/muster-fallback/late-start.test.ts
-    means: a web server that has failed without the cluster stays down after pcs cluster start
-    code: while cluster_is has_job; do sleep 1; done
-    becomes: ''
-  shell-removal-starts-cluster:
-    test: test/units/muster-fallback/hand-back.test.ts
-    means: the removal of muster starts a waiting cluster without its prerequisites
-    code: find_parked_list || return 0 empty_gate
-    becomes: find_parked_list || return 0
-  shell-starts-masked:
-    means: the fallback requests a masked unit
-    code: '*Job=[1-9]* | *LoadState=masked*)'
-    becomes: '*Job=[1-9]*)'
-  shell-trusts-stale-lock:
-    means: the lock of a dead run keeps the services of the file down
-    code: '[ -n "$holder" ] && [ -d "$root/proc/$holder" ]'
-    becomes: '[ -n "$holder" ]'
-  shell-parks-at-shutdown:
-    test: test/units/muster-fallback/gate-ended.test.ts
-    means: the fallback parks jobs during a shutdown
-    code: if [ "$(systemctl is-system-running)" = stopping ] || has_job shutdown.target; then return 0; fi
-    becomes: ':'
   shell-adds-up-crashes:
     test: test/units/muster-fallback/time-limits.test.ts
     means: five crashes count even if they are not in a row
@@ -85,8 +67,41 @@ units/muster-fallback:
     means: muster status reports a fallback that is over
     code: rm -f "$folder/fallback"
     becomes: ':'
+
+units/muster-fallback/gate.sh:
+  test: test/units/muster-fallback/contract.test.ts
+  shell-first-job-parked-first:
+    test: test/units/muster-fallback/gate-ended.test.ts
+    means: a unit runs without the cluster as soon as the job before it is gone
+    code: last_first="$unit $last_first"
+    becomes: last_first="$last_first $unit"
+  shell-parks-at-shutdown:
+    test: test/units/muster-fallback/gate-ended.test.ts
+    means: the fallback parks jobs during a shutdown
+    code: if [ "$(systemctl is-system-running)" = stopping ] || has_job shutdown.target; then return 0; fi
+    becomes: ':'
+
+units/muster-fallback/late-start.sh:
+  test: test/units/muster-fallback/contract.test.ts
+  shell-catch-up-too-early:
+    test: test/units/muster-fallback/late-start.test.ts
+    means: a web server that has failed without the cluster stays down after pcs cluster start
+    code: while cluster_is has_job; do sleep 1; done
+    becomes: ''
+  shell-trusts-stale-lock:
+    means: the lock of a dead run keeps the services of the file down
+    code: '[ -n "$holder" ] && [ -d "$root/proc/$holder" ]'
+    becomes: '[ -n "$holder" ]'
   shell-catches-up-early:
     test: test/units/muster-fallback/late-start.test.ts
     means: a web server starts again before its parked mount
     code: wait_until 30 has_only_own_jobs
     becomes: ':'
+
+units/muster-fallback/hand-back.sh:
+  test: test/units/muster-fallback/contract.test.ts
+  shell-removal-starts-cluster:
+    test: test/units/muster-fallback/hand-back.test.ts
+    means: the removal of muster starts a waiting cluster without its prerequisites
+    code: find_parked_list || return 0 empty_gate
+    becomes: find_parked_list || return 0

@@ -1,10 +1,9 @@
 /** The removal of muster starts nothing early, and the parked units still start with the cluster. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { dirname } from 'node:path';
 import { expect, test } from 'vitest';
 import { bootUnit, catchUpUnit, onceUnit, unparkUnit, waitingTarget } from '../../../src/gate/units.ts';
 import { clusterDaemons } from '../../../src/cluster/units.ts';
-import { script, type Machine, type Run } from './support/machine.ts';
+import type { Machine, Run } from './support/machine.ts';
 import {
   clusterRuns,
   daemonLines,
@@ -25,7 +24,7 @@ const units = [unparkUnit, onceUnit, catchUpUnit, waitingTarget, wantedTarget];
 
 function handBack(node: Machine, installed: readonly string[] = units): Run {
   for (const unit of installed) {
-    const text = readFileSync(`${dirname(script)}/${unit}`, 'utf8');
+    const text = readFileSync(`units/${unit}`, 'utf8');
     node.write(`/etc/systemd/system/${unit}`, text.replace('@fallback@', '/etc/systemd/muster-fallback'));
   }
   return node.run('hand-back');

@@ -2,9 +2,10 @@
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { fallbackScript } from '../../../../scripts/fallback-script.ts';
 import { temporaryFolder } from '../../../host/support/temporary-folder.ts';
 
-export const script = join(import.meta.dirname, '../../../../units/muster-fallback');
+const script = fallbackScript();
 const standIns = join(import.meta.dirname, 'stand-ins.sh');
 /** The script finds only these programs, so it cannot reach the real systemctl. */
 const programs = ['cat', 'cp', 'date', 'find', 'grep', 'ln', 'mkdir', 'mv', 'rm', 'sed', 'sh', 'tr'];
@@ -84,6 +85,7 @@ export class Machine {
     for (const name of programs) {
       symlinkSync(existsSync(`/bin/${name}`) ? `/bin/${name}` : `/usr/bin/${name}`, `${this.root}/bin/${name}`);
     }
+    this.write('/muster-fallback', script);
     this.write('/stand-ins/defaults', assignments(defaults));
   }
 
@@ -131,7 +133,7 @@ export class Machine {
   }
 
   /** Throws if the shell complains, as it does about an unset variable or a missing program. */
-  run(verb: string, { seconds = 30, slowness = 1, program = script }: RunOptions = {}): Run {
+  run(verb: string, { seconds = 30, slowness = 1, program = `${this.root}/muster-fallback` }: RunOptions = {}): Run {
     this.write('/stand-ins/names', [...this.#units].map(unit => `${unit}\n`).join(''));
     // A shell may take 08 for a wrong octal number.
     this.write('/proc/uptime', '100.08 0.00\n');

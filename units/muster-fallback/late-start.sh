@@ -1,0 +1,34 @@
+# Brings the waiting units back when the cluster starts after the boot.
+
+# The lock names the process of a run, also of one by hand. To try the lock itself would disturb a run that begins.
+is_run_in_progress() {
+  [ "$(property muster.service ActiveState)" != activating ] || return 0
+  holder=$(sed -n 's/^{"pid":\([0-9]*\),.*/\1/p' "$folder/lock" 2>/dev/null)
+  [ -n "$holder" ] && [ -d "$root/proc/$holder" ]
+}
+
+unpark() {
+  find_parked_list && cluster_is is_up_or_queued || return 0
+  # A run starts its own services in their turn, and then the late units that come after them.
+  if is_run_in_progress; then request 'needs|wants|follows'; else request_all; fi
+}
+
+has_only_own_jobs() {
+  ! queued_units | grep -qvxE "$own_units"
+}
+
+catch_up() {
+  find_parked_list || return 0
+  # `pcs cluster start` requests pacemaker while this runs after corosync. systemd merges the two jobs of this unit then.
+  wait_until 3 cluster_is is_up_or_queued
+  while cluster_is has_job; do sleep 1; done
+  rm -rf "$folder/finished.$boot"
+  cluster_is is_active || return 0
+  rm -f "$folder/once"
+  if ! is_run_in_progress && grep -qs ' beyond' "$parked"; then
+    # No order makes a web server wait for a parked mount any more, because remote-fs.target has been reached.
+    wait_until 30 has_only_own_jobs
+    request beyond
+  fi
+  if [ -e "$folder/muster-fallback" ]; then remove_handed_back; fi
+}

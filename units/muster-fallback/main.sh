@@ -1,0 +1,54 @@
+#!/bin/sh
+# Does what must happen to the jobs of the boot even if muster cannot run. It needs only a shell and systemctl.
+#
+#   watch       muster-fallback.service: follows muster until it has started the cluster or stops trying.
+#               If muster cannot run, this starts the enabled cluster and fails.
+#   gate-ended  muster-gate.service: parks the jobs if the gate ends although nobody has opened it.
+#   once        muster-once.service: makes systemd skip the oneshots that this boot has finished.
+#   unpark      muster-unpark.service: requests the parked units when somebody starts the cluster.
+#   catch-up    muster-catch-up.service: starts again what has failed after a boot that ended without the cluster.
+#   hand-back   the removal of muster: leaves in /run all that the parked units need to start with the cluster.
+#
+# The files of src/gate explain what muster writes for this script. test/units/muster-fallback/contract.test.ts holds both to it.
+set -fu
+# `muster uninstall` runs this script with the umask of a shell, and it then writes units.
+umask 022
+
+# Only tests set this.
+root=${MUSTER_FALLBACK_ROOT:-}
+folder=$root/run/muster
+guard=$root/var/lib/muster/guard
+login_message=$root/run/motd.d/muster
+runtime_units=$root/run/systemd/system
+gate=muster-gate.service
+daemons='corosync.service pacemaker.service pacemaker_remote.service'
+handed_back='muster-unpark.service muster-once.service muster-catch-up.service muster-waiting.target muster-wanted.target
+  parked-by-muster@.target'
+# A pattern for whole names, because a site may have other units that begin with muster-.
+own_units='muster(-(gate|fallback|unpark|once|catch-up|stop-order|guard))?\.service'
+own_units=$own_units'|muster-(waiting|requested|boot|stop-order|wanted|starts)\.target'
+# In seconds.
+unable_limit=15
+silence_limit=120
+# Attempts in a row that gave signs of life and then died.
+crash_limit=5
+
+. ./systemd.sh
+. ./list.sh
+. ./stops.sh
+. ./once.sh
+. ./late-start.sh
+. ./gate.sh
+. ./hand-back.sh
+. ./holds.sh
+. ./watch.sh
+
+case ${1:-} in
+  watch) watch ;;
+  gate-ended) gate_ended ;;
+  once) once ;;
+  unpark) unpark ;;
+  catch-up) catch_up ;;
+  hand-back) hand_back ;;
+  *) echo '<3>usage: muster-fallback watch|gate-ended|once|unpark|catch-up|hand-back' >&2 && exit 2 ;;
+esac

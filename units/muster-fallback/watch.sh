@@ -1,0 +1,182 @@
+# Follows muster, and steps in if it cannot run.
+
+fall_back() { # REASON
+  left_down=$(why_left_down)
+  # Each further attempt of muster would start this unit again, and hide its failure.
+  [ "$(property muster.service ActiveState)" != activating ] || systemctl stop --no-block muster.service
+  if [ -n "$left_down" ]; then
+    message="$1, and the cluster stays down on this node because $left_down"
+    leave_down
+    { mkdir -p "${login_message%/*}" && printf '%s.\n' "$message" >"$login_message"; } 2>/dev/null
+  else
+    rm -f "$login_message"
+    message="$1, so systemd has started the enabled cluster without waiting for any prerequisite"
+    let_through
+  fi
+  # <2>: critical in the journal.
+  echo "<2>$message; see: journalctl -b -u muster"
+  { mkdir -p "$folder" && echo "$message" >"$folder/fallback"; } 2>/dev/null
+  # A serial line without a reader would hold the write.
+  # shellcheck disable=SC2016
+  timeout 2 sh -c 'printf "muster: %s; see: journalctl -b -u muster\r\n" "$1" >"$2"' sh "$message" "$root/dev/console" 2>/dev/null
+  exit 1
+}
+
+read_sign() {
+  sign=
+  { read -r sign <"$folder/life"; } 2>/dev/null
+}
+
+# Sets `state`: ended, pausing, queued, running or unable.
+look_at_muster() {
+  shown=$(systemctl show --property=ActiveState,InvocationID,Job,MainPID muster.service) || return 1
+  earlier=$invocation job='' has_died=''
+  for line in $shown; do
+    case $line in
+      ActiveState=*) active=${line#*=} ;;
+      InvocationID=*) invocation=${line#*=} ;;
+      Job=[1-9]*) job=${line#*=} ;;
+      MainPID=*) pid=${line#*=} ;;
+    esac
+  done
+  read_sign
+  word=${sign%% *}
+  if [ -n "$earlier" ] && [ "$invocation" != "$earlier" ]; then note_end_of_attempt; fi
+  [ "${sign##* }" = "${invocation:-none}" ] || word=
+
+  if [ "$pid" != 0 ]; then
+    # A muster that crashes again and again may have a process at every look.
+    if [ "$word" = unable ] || [ -n "$has_died" ]; then state=unable; else state=running; fi
+  elif [ "$active" = deactivating ]; then
+    state=pausing
+  elif [ "$active" = activating ]; then
+    if [ "$word" = again ]; then state=pausing; else state=unable; fi
+  elif [ -n "$job" ]; then
+    if is_other_job_running; then state=queued; else state=unable; fi
+  elif [ "$word" = ended ] || was_told_to_stop; then
+    state=ended
+  else
+    state=unable
+  fi
+}
+
+# An attempt that ends in order says so in its last sign.
+note_end_of_attempt() {
+  case $sign in
+    "again "*" $earlier" | "ended "*" $earlier") crashes=0 ;;
+    "alive "*" $earlier") has_died=yes crashes=$((crashes + 1)) ;;
+    *) has_died=yes ;;
+  esac
+}
+
+# If only the gate's job runs, muster's own job waits for the gate, and would wait for ever.
+is_other_job_running() {
+  systemctl list-jobs --no-legend --full | grep -vF " $gate " | grep -q ' running *$'
+}
+
+# Sets `step` to the hundredths of a second since the last call.
+# Time in which systemd itself hangs does not count against muster.
+measure_step() {
+  read -r uptime _ <"$root/proc/uptime"
+  # The 1 keeps the shell from reading 08 as an octal number.
+  now=$((${uptime%.*} * 100 + 1${uptime#*.} - 100))
+  step=$((now - ${last_tick:-$now}))
+  last_tick=$now
+  [ "$step" -le $(((pause + 4) * 100)) ] || step=$(((pause + 4) * 100))
+}
+
+count_time() {
+  measure_step
+  [ "$state" != queued ] || return 0
+  silent=$((silent + step))
+  # The count begins with the first look that finds muster unable, because it may have run until just before.
+  if [ -n "$unable" ]; then unable=$((unable + step)); elif [ "$state" = unable ]; then unable=0; fi
+  if [ "$sign" != "$last_sign" ] && [ "${sign%% *}" != unable ]; then silent=0 unable=; fi
+  last_sign=$sign
+}
+
+# A wait may last for days. So once the boot has ended, systemd is not asked while the process of muster gives signs.
+is_alive() {
+  [ -z "$gate_job" ] || return 1
+  read_sign
+  [ "$state" = running ] && [ "$sign" != "${sign#alive }" ] && [ -d "$root/proc/$pid" ] && [ "$silent" -lt 1000 ]
+}
+
+# Fails if systemd does not answer, as during a re-exec. To end the watch then would open the gate.
+look() {
+  [ -n "$parked" ] || find_parked_list || return 1
+  gate_job=$(property "$gate" Job) || return 1
+  # muster writes the list before it opens the gate.
+  case $gate_job in '' | 0) gate_job='' && [ -e "$parked" ] || exit 0 ;; esac
+  look_at_muster || return 1
+  [ -n "$gate_job" ] || return 0
+  # The gate has nothing to hold back from a node that votes already.
+  if [ "$state" != running ] && is_in_cluster; then open_gate; else hear_request; fi
+}
+
+# Somebody's start of a daemon waits behind the gate. muster gets one look's time to let it through by itself.
+hear_request() {
+  if ! is_active muster-requested.target; then
+    is_request_old='' listens=''
+    # A request in the first seconds may come from a timer. So without muster, only one counts that follows its failure.
+    if is_muster_deaf && [ -z "$(why_held)" ]; then listens=yes; fi
+  elif [ -n "$listens" ] || is_stopped muster-waiting.target || grep -qs "^$gate_job " "$folder/boot-waits.$boot"; then
+    if [ -n "$is_request_old" ] || [ "$state" != running ]; then let_through; fi
+    is_request_old=yes
+  fi
+}
+
+is_muster_deaf() {
+  [ "$state" = unable ] || [ "$state" = ended ] || [ "$silent" -ge 1000 ]
+}
+
+is_starting_or_up() { # UNIT
+  case $(property "$1" ActiveState) in
+    active) ! has_job "$1" ;;
+    deactivating) false ;;
+    # The gate is asked first, because it may park the job as it ends.
+    *) ! has_job "$gate" && has_job "$1" ;;
+  esac
+}
+
+end_watch() {
+  # A gate that is ending either parks the jobs or lets them run. A later look shows which.
+  [ "$(property "$gate" ActiveState)" != deactivating ] || return 0
+  # Between two attempts, no process of muster hears of an order to stop.
+  if was_told_to_stop && grep -qs '^muster waits' "$login_message"; then rm -f "$login_message"; fi
+  if ! cluster_is is_starting_or_up; then
+    leave_down
+    exit 0
+  fi
+  # After a stop and a start, no run is left that would start the services of the file in their turn.
+  if is_stopped muster-waiting.target; then request_all; else request '(needs|wants|follows)( late)?'; fi
+  if cluster_is is_active; then request beyond; fi
+  open_gate
+  exit 0
+}
+
+watch() {
+  state='' sign='' last_sign='' invocation='' parked='' gate_job='' silent=0 unable='' crashes=0
+  listens='' is_request_old='' pause=1 quiet_looks=0
+  # The note tells `muster status` of a fallback even without D-Bus, so an old one must go.
+  rm -f "$folder/fallback"
+  measure_step
+  while true; do
+    # Each pause costs a process. A young attempt gets short ones, so that no crash goes uncounted.
+    if [ "$quiet_looks" -ge 20 ]; then pause=5; else pause=1; fi
+    sleep "$pause"
+    before=$state
+    if is_alive; then
+      quiet_looks=$((quiet_looks + 1))
+    else
+      quiet_looks=0
+      look || continue
+    fi
+    count_time
+    # `muster up` and `muster release` stop the unit and start it again, so one look is no proof.
+    if [ "$state" = ended ] && [ "$before" = ended ]; then end_watch; fi
+    if [ "$state" = unable ] && [ "${unable:-0}" -ge $((unable_limit * 100)) ]; then fall_back "muster could not run for ${unable_limit}s"; fi
+    if [ "$silent" -ge $((silence_limit * 100)) ]; then fall_back "muster has given no sign of life for $((silence_limit / 60))min"; fi
+    if [ "$crashes" -ge "$crash_limit" ]; then fall_back "muster has crashed $crash_limit times in a row"; fi
+  done
+}
