@@ -10,8 +10,7 @@ import {
   type JobGraph,
   type QueuedUnit,
 } from '../gate/behind-the-gate.ts';
-import { spareFinishedOneshots } from '../gate/finished-oneshots.ts';
-import { findNeededUnits, keepNeeded, releaseNeeded } from '../gate/needed-units.ts';
+import { releaseNeeded } from '../gate/needed-units.ts';
 import { openGate, park, passGate } from '../gate/parking.ts';
 import { gateUnit, requestedTarget, waitingTarget } from '../gate/units.ts';
 import { WaitingUnits } from '../gate/waiting-units.ts';
@@ -309,7 +308,7 @@ export class BootQueue {
     const graph = await jobsBehindTheGate(ports.systemd);
     const isSame = graph.size === this.#graph.size && [...graph.keys()].every(unit => this.#graph.has(unit));
     if (graph.size > 0 && !isSame) {
-      await this.#waiting.dropStopped();
+      await this.#waiting.reviewStops();
       await this.#waiting.add(await this.#readQueued(graph), graph);
       wakeup.poke();
     }
@@ -320,7 +319,6 @@ export class BootQueue {
   /** Opens the gate for the start of the cluster. It asks systemd nothing before that if no job can be out of turn. */
   async #open(): Promise<void> {
     const { config, ports, unitStates, stop } = this.#context;
-    await this.#waiting.dropStoppedWhileParked();
     const own = config.services.filter(isOwn).map(({ unit }) => unit);
     let states = own.flatMap(unit => unitStates.get(unit) ?? []);
     const isKnown = this.#graph.size > 0 && states.every(({ job }) => job?.type === 'start');
@@ -338,7 +336,7 @@ export class BootQueue {
       this.openedFor = this.bootWait.isRequested ? 'request' : 'prerequisites';
       // Do not wait for the answer. corosync could start meanwhile, and muster would think that somebody else did that.
       passGate(gate.job.id, ports).catch(logError);
-      this.#inTurn(() => this.#waiting.dropStopped()).catch(logError);
+      this.#inTurn(() => this.#waiting.reviewStops()).catch(logError);
     }
     if (areQueued) this.#follow(states);
   }
@@ -408,11 +406,7 @@ export class BootQueue {
   /** Keeps the dependencies of the waiting units as the boot has left them: finished, or running. */
   async #prepareLateStart(): Promise<void> {
     if (this.#isLateStartPrepared) return;
-    const units = this.#waiting.all.filter(({ role }) => role !== 'beyond').map(({ unit }) => unit);
-    const { ports } = this.#context;
-    await spareFinishedOneshots(units, ports);
-    if (!this.#isStarting) await keepNeeded(await findNeededUnits(units, ports), ports);
-    this.#isLateStartPrepared = units.length > 0;
+    this.#isLateStartPrepared = await this.#waiting.prepareLateStart({ isStarting: this.#isStarting });
   }
 
   async #readQueued(graph: JobGraph, services = this.#context.config.services): Promise<QueuedUnit[]> {

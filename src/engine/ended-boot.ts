@@ -1,6 +1,7 @@
 /** Looks after a node whose boot has ended without the cluster. Some parked units have to start all the same. */
+import { startWithoutCluster } from '../gate/owed.ts';
 import type { ParkedUnit } from '../gate/parked-list.ts';
-import { leaveQueue, startWithoutCluster } from '../gate/parking.ts';
+import { leaveQueue } from '../gate/parking.ts';
 import { awaitedUnits } from '../config/prerequisite-units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { BootWait } from './boot-wait.ts';
@@ -31,7 +32,7 @@ export class EndedBoot {
     if (isBoot(this.#context) && progress.isUntouched) await leaveQueue(ports, { unlessAwaited: true });
     const isPaused = ports.clock.now() < progress.pausedUntil;
     if (this.#isDoomed && this.doom?.isRejected && !isPaused) await letCorosyncFail(this.#context);
-    await startWithoutCluster(parked => this.isDue(parked), ports);
+    await startWithoutCluster(parked => this.isDue(parked), ports, this.#context.stop.signal);
   }
 
   /** True if the unit starts without the cluster, because corosync cannot start or a prerequisite waits for the unit. */

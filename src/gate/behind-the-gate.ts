@@ -43,7 +43,7 @@ const ofTheBoot =
 const ofTheLogin =
   /^(systemd-(user-sessions|logind)|sshd?|dropbear|dbus(-broker)?|display-manager|(console-|container-|serial-)?getty(@.*)?|muster)\.(service|socket)$/;
 
-const isNeverParked = (unit: string): boolean => ofTheBoot.test(unit) || ofTheLogin.test(unit);
+export const isNeverParked = (unit: string): boolean => ofTheBoot.test(unit) || ofTheLogin.test(unit);
 
 /** False for targets, logins, and the units of systemd and muster. */
 export function isOfTheSite(unit: string): boolean {
@@ -177,7 +177,7 @@ function inStartOrder(graph: JobGraph, firsts: readonly string[], endsAt = isNev
   return lastFirst.reverse();
 }
 
-type FactsOf = (unit: string) => Promise<UnitFacts>;
+export type FactsOf = (unit: string) => Promise<UnitFacts>;
 
 export function askOnce(systemd: Systemd): FactsOf {
   const asked = new Map<string, Promise<UnitFacts>>();

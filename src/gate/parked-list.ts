@@ -4,9 +4,7 @@
  */
 import { clusterDaemons } from '../cluster/units.ts';
 import { logError } from '../lib/debug-log.ts';
-import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { startersOf, type UnitFacts } from '../systemd/systemd.ts';
 import { runFolder } from './units.ts';
 
 const roles = ['own', 'needs', 'wants', 'follows', 'beyond'] as const;
@@ -28,7 +26,7 @@ export interface ParkedUnit {
   readonly isLate: boolean;
   /** True if the unit was enabled when muster listed it. If it is disabled later, somebody wants it to stay down. */
   readonly wasEnabled?: boolean;
-  /** True if a target stands in for the parked unit, so that a stop of it shows (stand-ins.ts). */
+  /** True if a target stands in for the unit, so that a stop of it shows (stand-ins.ts). */
   readonly isWatched?: boolean;
   /** True if the unit's job was left to systemd, so the unit may have run. Otherwise it is parked. */
   readonly wasQueued?: boolean;
@@ -45,16 +43,37 @@ interface ListPorts {
  */
 const unparkMark = `${runFolder}/unpark`;
 
+/** No process of muster outlives a soft-reboot, so each connection asks for the id once. */
+const bootIds = new WeakMap<ListPorts['systemd'], string>();
+
 /**
  * Returns the path of a file in /run/muster that holds for this boot only. It ends in the invocation id of
  * sysinit.target, because a soft-reboot keeps /run and the boot id.
  */
 export async function pathInThisBoot(name: string, { systemd }: ListPorts): Promise<string> {
-  return `${runFolder}/${name}.${(await systemd.unit('sysinit.target')).invocationId}`;
+  const id = bootIds.get(systemd) ?? (await systemd.unit('sysinit.target')).invocationId;
+  if (id !== '') bootIds.set(systemd, id);
+  return `${runFolder}/${name}.${id}`;
 }
 
-export async function readParked(ports: ListPorts): Promise<ParkedUnit[]> {
-  const text = await ports.files.read(await pathInThisBoot('parked', ports)).catch(logError);
+export function readParked(ports: ListPorts): Promise<ParkedUnit[]> {
+  return readList('parked', ports);
+}
+
+/** Returns all units that have waited in this boot. This list outlasts the start of the cluster, for `muster status`. */
+export function readWaited(ports: ListPorts): Promise<ParkedUnit[]> {
+  return readList('waited', ports);
+}
+
+export async function addToWaited(units: readonly ParkedUnit[], ports: ListPorts): Promise<void> {
+  const text = mergeLists(units, await readWaited(ports))
+    .map(lineOf)
+    .join('');
+  await ports.files.write(await pathInThisBoot('waited', ports), text).catch(logError);
+}
+
+async function readList(name: string, ports: ListPorts): Promise<ParkedUnit[]> {
+  const text = await ports.files.read(await pathInThisBoot(name, ports)).catch(logError);
   return (text ?? '').split('\n').flatMap(line => {
     const [unit = '', word, ...flags] = line.split(' ');
     const role = roles.find(known => known === word);
@@ -102,20 +121,4 @@ export async function writeParked(units: readonly ParkedUnit[], ports: ListPorts
 export function mergeLists(first: readonly ParkedUnit[], second: readonly ParkedUnit[]): ParkedUnit[] {
   const known = new Set(first.map(({ unit }) => unit));
   return [...first, ...second.filter(({ unit }) => !known.has(unit))];
-}
-
-/**
- * True if a listed unit still has to start: it is parked, has lost its job, or has failed without the cluster.
- * `clusterUpAt` is the time since which the cluster runs. `is_owed` in units/muster-fallback is the same rule.
- */
-export function isOwed(listed: ParkedUnit, facts: UnitFacts, clusterUpAt: Milliseconds = Infinity): boolean {
-  if (facts.job !== undefined || facts.loadState === 'masked') return false;
-  if (listed.wasEnabled && facts.unitFileState === 'disabled') return false;
-
-  const hasTriedWithCluster = facts.conditionAt >= clusterUpAt;
-  if (facts.activeState === 'failed') return !hasTriedWithCluster;
-  if (facts.activeState !== 'inactive') return false;
-  if (!listed.wasQueued) return true;
-  // systemd forgets that a unit has run if no other unit pulls it in, and such a unit must not run twice.
-  return facts.inactiveExitAt === 0 && startersOf(facts).length > 0 && !hasTriedWithCluster;
 }

@@ -2,12 +2,11 @@
  * Parks units: removes their start jobs, which wait for muster-gate.service, from systemd's queue, and requests them
  * again later. Jobs left queued for hours would keep cron and monitoring down, and block package scripts.
  */
-import { clusterDaemons } from '../cluster/units.ts';
 import type { Ports } from '../ports.ts';
-import { isUp, restartIsDue, startIsQueued, type UnitFacts } from '../systemd/systemd.ts';
+import { isUp, restartIsDue, startIsQueued } from '../systemd/systemd.ts';
 import { jobsBehindTheGate, unitsBehindTheGate, type QueuedUnit, type Services } from './behind-the-gate.ts';
-import { isOwed, mergeLists, readParked, writeParked, type ParkedUnit } from './parked-list.ts';
-import { startStandIn, stoppedWhileParked, watchedOf } from './stand-ins.ts';
+import { mergeLists, readParked, writeParked, type ParkedUnit } from './parked-list.ts';
+import { startStandIn } from './stand-ins.ts';
 import { bootTarget, bootUnit, gateUnit, waitingTarget } from './units.ts';
 
 type ParkingPorts = Pick<Ports, 'files' | 'systemd'>;
@@ -19,10 +18,16 @@ type ParkingPorts = Pick<Ports, 'files' | 'systemd'>;
 export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): Promise<ParkedUnit[]> {
   if (units.length === 0) return [];
   const { systemd } = ports;
+  // A new start of its stand-in would undo a stop that has come since muster read the jobs.
+  const known = await readParked(ports);
+  const states = await systemd.list(units.map(({ unit }) => unit));
+  const hasLostJob = (unit: string): boolean => states.some(state => state.name === unit && !startIsQueued(state));
   const watching = units
     .filter(({ comesWithDaemon }) => !comesWithDaemon)
-    .map(async (one): Promise<ParkedUnit> => {
-      return { ...one, isWatched: one.role !== 'own' && (await startStandIn(one.unit, systemd)) };
+    .map(async (queued): Promise<ParkedUnit> => {
+      const line = known.find(({ unit }) => unit === queued.unit);
+      if (line?.isWatched && hasLostJob(line.unit)) return line;
+      return { ...queued, isWatched: queued.role !== 'own' && (await startStandIn(queued.unit, systemd)) };
     });
   const listed = [...(await Promise.all(watching)), ...(await boundUnits(units, ports, { orStarting: true }))];
 
@@ -46,7 +51,11 @@ export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): P
   await stopsEnded(units, ports);
   // A stop of the cluster in this moment has reached the stand-ins through the jobs, but it was not meant for the units.
   if (!(await systemd.list([waitingTarget])).every(isUp))
-    await Promise.all(watchedOf(listed).map(unit => startStandIn(unit, systemd)));
+    await Promise.all(
+      listed
+        .filter(({ unit, isWatched }) => isWatched && !hasLostJob(unit))
+        .map(({ unit }) => startStandIn(unit, systemd)),
+    );
   return listed;
 }
 
@@ -117,42 +126,6 @@ export async function keepClusterDown(
     ports,
   );
   await openGate(ports);
-}
-
-/** Starts the parked units that `isDue` selects. They stay on the list, because they may fail without the cluster. */
-export async function startWithoutCluster(isDue: (parked: ParkedUnit) => boolean, ports: ParkingPorts): Promise<void> {
-  const parked = await readParked(ports);
-  const stopped = await stoppedWhileParked(watchedOf(parked), ports.systemd);
-  const due = parked.filter(one => !one.wasQueued && !stopped.has(one.unit) && isDue(one));
-  if (due.length === 0) return;
-
-  await startOwed(due, ports);
-  await writeParked(
-    parked.map(one => (due.includes(one) ? { ...one, wasQueued: true } : one)),
-    ports,
-  );
-}
-
-/** Asks systemd to start those of the listed units that still have to, except the services of muster.yaml. */
-export async function startOwed(listed: readonly ParkedUnit[], { systemd }: ParkingPorts): Promise<void> {
-  const others = listed.filter(({ role }) => role !== 'own');
-  if (others.length === 0) return;
-  const running = (await Promise.all(clusterDaemons.map(unit => systemd.unit(unit)))).filter(isUp);
-
-  for (const one of others) {
-    const facts = await systemd.unit(one.unit);
-    if (!isOwed(one, facts, awaitedDaemon(facts, running)?.activeEnterAt)) continue;
-    // A unit that has failed again and again would be refused for its start limit.
-    if (facts.activeState === 'failed') await systemd.resetFailed(one.unit);
-    // A unit with Wants= on a cluster daemon must not start the cluster before the prerequisites are met.
-    if (one.role === 'wants') await systemd.startAlone(one.unit);
-    else await systemd.start(one.unit);
-  }
-}
-
-/** Returns the last of the running daemons that a unit is ordered after. Without such an order, all of them count. */
-function awaitedDaemon({ after }: UnitFacts, running: readonly UnitFacts[]): UnitFacts | undefined {
-  return running.findLast(({ name }) => after.includes(name)) ?? running.at(-1);
 }
 
 /**

@@ -1,33 +1,130 @@
 /**
- * A stop of an inactive unit leaves no trace. So each parked unit has a target that stands in for it, and that systemd
- * stops along with it (PartOf=).
+ * A stop of an inactive unit leaves no trace. So each waiting unit and each of its dependencies has a target that stands
+ * in for it. systemd stops that target along with the unit (PartOf=), also while muster does not run.
  */
-import { isUp, type Systemd } from '../systemd/systemd.ts';
+import { clusterDaemons } from '../cluster/units.ts';
+import { settleAll } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
+import type { Ports } from '../ports.ts';
+import { isUp, startIsQueued, type Systemd, type UnitFacts } from '../systemd/systemd.ts';
 import { isUnitName } from '../systemd/unit-name.ts';
-import { askOnce, reach } from './behind-the-gate.ts';
-import type { ParkedUnit } from './parked-list.ts';
+import { askOnce, isNeverParked, reach, type FactsOf } from './behind-the-gate.ts';
+import { pathInThisBoot, type ParkedUnit } from './parked-list.ts';
+import { isOfMuster, standInPrefix, waitingTarget } from './units.ts';
 
-export const standInOf = (unit: string): string => `parked-by-muster@${unit}.target`;
+type StandInPorts = Pick<Ports, 'files' | 'systemd'>;
+
+export const standInOf = (unit: string): string => `${standInPrefix}${unit}.target`;
 
 /** Returns false if the unit gets none, as with a very long name. */
 export async function startStandIn(unit: string, systemd: Systemd): Promise<boolean> {
-  return isUnitName(standInOf(unit)) && (await systemd.startAlone(standInOf(unit))) === undefined;
+  return isUnitName(standInOf(unit)) && (await systemd.startAtOnce(standInOf(unit))) === undefined;
 }
 
-/** Returns the names of those listed units that are still parked and have a stand-in. */
-export function watchedOf(listed: readonly ParkedUnit[]): string[] {
-  return listed.filter(({ isWatched, wasQueued }) => isWatched && !wasQueued).map(({ unit }) => unit);
+/** Returns those of the units whose stand-in a stop has ended. */
+export async function withEndedStandIn(units: readonly string[], systemd: Systemd): Promise<string[]> {
+  if (units.length === 0) return [];
+  const standIns = await systemd.list(units.map(standInOf));
+  const ended = standIns.map(standIn => standIn.loadState === 'loaded' && !isUp(standIn) && !startIsQueued(standIn));
+  return units.filter((_, place) => ended[place]);
 }
 
-/** Returns the watched units that somebody has stopped, and those that systemd would have stopped with them. */
-export async function stoppedWhileParked(watched: readonly string[], systemd: Systemd): Promise<ReadonlySet<string>> {
-  const standIns = await systemd.list(watched.map(standInOf));
-  const stopped = watched.filter((_, place) => !isUp(standIns[place]) && standIns[place]?.job === undefined);
-  // Somebody may have started the unit again, as its package does.
-  const stillDown = (await systemd.list(stopped)).filter(({ activeState, job }) => activeState === 'inactive' && !job);
-  return reach(
-    stillDown.map(({ name }) => name),
-    askOnce(systemd),
-    facts => [...facts.consistsOf, ...facts.requiredBy, ...facts.boundBy].filter(unit => watched.includes(unit)),
-  );
+/** Returns all units with a stand-in. Earlier versions and the fallback note theirs only in the list. */
+export async function readWatched(listed: readonly ParkedUnit[], ports: StandInPorts): Promise<string[]> {
+  const text = await ports.files.read(await pathInThisBoot('watched', ports)).catch(logError);
+  const noted = (text ?? '').split('\n').filter(isUnitName);
+  return [...new Set([...noted, ...listed.filter(({ isWatched }) => isWatched).map(({ unit }) => unit)])];
+}
+
+/** Gives the waiting units and their dependencies a stand-in, unless they are `watched`. Returns all that have one. */
+export async function watchUnits(
+  waiting: readonly string[],
+  watched: readonly string[],
+  ports: StandInPorts,
+): Promise<string[]> {
+  const start = async (units: readonly string[]): Promise<string[]> => {
+    const unwatched = units.filter(unit => !watched.includes(unit));
+    const hasStarted = await Promise.all(unwatched.map(unit => startStandIn(unit, ports.systemd)));
+    return unwatched.filter((_, place) => hasStarted[place]);
+  };
+  const added = [...(await start(waiting)), ...(await start(await findDependencies(waiting, ports.systemd)))];
+  const all = [...watched, ...added];
+  if (added.length > 0)
+    await ports.files.write(await pathInThisBoot('watched', ports), `${all.join('\n')}\n`).catch(logError);
+  return all;
+}
+
+export async function endStandIns(listed: readonly ParkedUnit[], ports: StandInPorts): Promise<void> {
+  const watched = await readWatched(listed, ports);
+  if (watched.length === 0) return;
+  await ports.files.remove(await pathInThisBoot('watched', ports)).catch(logError);
+  await Promise.all(watched.map(unit => ports.systemd.stopAlone(standInOf(unit))));
+}
+
+/**
+ * Writes drop-ins that take effect at the next reload. A unit wants its stand-in, so a start undoes a stop. A stand-in
+ * stops after those that can pass a stop on to it, so its time tells such a stop from an earlier one (stops.ts).
+ */
+export async function linkStandIns(watched: readonly string[], { files, systemd }: StandInPorts): Promise<void> {
+  const factsOf = askOnce(systemd);
+  const write = (unit: string, line: string): Promise<void> =>
+    files.write(
+      `/run/systemd/system/${unit}.d/70-muster.conf`,
+      `# Written by muster for this boot.\n[Unit]\n${line}\n`,
+    );
+
+  for (const unit of await withoutLink(watched, factsOf)) {
+    const sources = await findSourceTargets(unit, watched, factsOf);
+    const ordering = sources.length > 0 ? [write(standInOf(unit), `Before=${sources.join(' ')}`)] : [];
+    await settleAll([write(unit, `Wants=${standInOf(unit)}`), ...ordering]);
+  }
+}
+
+/** Returns the units that do not want their stand-in yet. That of corosync has another job (needed-units.ts). */
+export async function withoutLink(watched: readonly string[], factsOf: FactsOf): Promise<string[]> {
+  const units = await Promise.all(watched.filter(unit => !isDaemon(unit)).map(factsOf));
+  const loaded = units.filter(({ loadState }) => loadState === 'loaded');
+  return loaded.filter(({ name, wants }) => !wants.includes(standInOf(name))).map(({ name }) => name);
+}
+
+/** Returns the targets that show a stop which systemd would pass on to this unit. */
+export async function findSourceTargets(unit: string, watched: readonly string[], factsOf: FactsOf): Promise<string[]> {
+  const sources = [...(await reach([unit], factsOf, stopSourcesOf))];
+  const targets = sources.some(isDaemon) ? [waitingTarget] : [];
+  for (const source of sources.filter(name => watched.includes(name) && !isDaemon(name))) {
+    // Units that stop each other count as one. An order between their stand-ins would be a cycle.
+    if (!(await reach([source], factsOf, stopSourcesOf)).has(unit)) targets.push(standInOf(source));
+  }
+  return targets;
+}
+
+/** Returns the units whose stop systemd passes on to this one. A start of the cluster brings what a daemon needs. */
+export function stopSourcesOf({ name, requires, bindsTo, requisite, partOf }: UnitFacts): string[] {
+  return isDaemon(name) ? [] : [...requires, ...bindsTo, ...requisite, ...partOf].filter(isWatchable);
+}
+
+/** Returns the units that a request for this one starts too. */
+export function pulledInBy(unit: UnitFacts): string[] {
+  if (isDaemon(unit.name) || isUp(unit)) return [];
+  return [...unit.requires, ...unit.bindsTo, ...unit.wants].filter(isWatchable);
+}
+
+async function findDependencies(waiting: readonly string[], systemd: Systemd): Promise<string[]> {
+  const factsOf = askOnce(systemd);
+  const reached = await reach(waiting, factsOf, unit => [...stopSourcesOf(unit), ...pulledInBy(unit)]);
+  const dependencies: string[] = [];
+  for (const unit of [...reached].filter(name => !waiting.includes(name))) {
+    // systemd stops these by itself when the cluster loses its jobs, and that must cost no unit its start.
+    const sources = [...(await reach([unit], factsOf, stopSourcesOf))];
+    const { loadState, stopWhenUnneeded } = await factsOf(unit);
+    if (stopWhenUnneeded || sources.some(isDaemon)) continue;
+    if (loadState === 'loaded') dependencies.push(unit);
+  }
+  return dependencies;
+}
+
+const isDaemon = (unit: string): boolean => clusterDaemons.includes(unit);
+
+function isWatchable(unit: string): boolean {
+  return !isNeverParked(unit) && !isOfMuster(unit) && !/^systemd-|^-\.mount$|\.(slice|device|scope)$/.test(unit);
 }

@@ -35,6 +35,8 @@ export const stopOrderUnit = 'muster-stop-order.service';
  * While this target is active, a shutdown stops pacemaker before the storage and network units in the target's After=.
  */
 export const stopOrderTarget = 'muster-stop-order.target';
+/** The names of the targets that show a stop of a waiting unit begin with this. */
+export const standInPrefix = 'parked-by-muster@';
 
 /** muster and units/muster-fallback exchange their files here. */
 export const runFolder = '/run/muster';
@@ -55,7 +57,7 @@ const ownUnits: ReadonlySet<string> = new Set([
 ]);
 
 /** True for the units that muster installs. A site may have others that begin with `muster-`. */
-export const isOfMuster = (unit: string): boolean => ownUnits.has(unit);
+export const isOfMuster = (unit: string): boolean => ownUnits.has(unit) || unit.startsWith(standInPrefix);
 
 /** Returns the path of the drop-in that muster writes for a unit from the prerequisites file. */
 export const generatedDropIn = (unit: string): string => `/etc/systemd/system/${unit}.d/60-muster.conf`;

@@ -4,18 +4,38 @@
  */
 import { clusterDaemons, sbds } from '../cluster/units.ts';
 import { settleAll, within } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { unitsBeyondTheBoot, type JobGraph, type QueuedUnit } from './behind-the-gate.ts';
-import { mergeLists, readParked, writeList, writeParked, type ParkedUnit } from './parked-list.ts';
-import { boundUnits, startOwed } from './parking.ts';
-import { standInOf, stoppedWhileParked, watchedOf } from './stand-ins.ts';
+import { isUp } from '../systemd/systemd.ts';
+import { askOnce, unitsBeyondTheBoot, type JobGraph, type QueuedUnit } from './behind-the-gate.ts';
+import { spareFinishedOneshots } from './finished-oneshots.ts';
+import { findNeededUnits, keepNeeded } from './needed-units.ts';
+import { findOwed, startOwed } from './owed.ts';
+import {
+  addToWaited,
+  mergeLists,
+  readParked,
+  readWaited,
+  writeList,
+  writeParked,
+  type ParkedUnit,
+} from './parked-list.ts';
+import { boundUnits } from './parking.ts';
+import {
+  endStandIns,
+  linkStandIns,
+  readWatched,
+  startStandIn,
+  watchUnits,
+  withEndedStandIn,
+  withoutLink,
+} from './stand-ins.ts';
+import { isUpOrStarting, parkStoppedJobs } from './stops.ts';
 import { isOfMuster } from './units.ts';
 
 type WaitingPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
 
-/** A dependency that has gone down within this time may be why a unit has lost its job. */
-const lately: Milliseconds = 5000;
 /** The units after the boot's targets wait at most this long for the parked ones. */
 const catchUpLimit: Milliseconds = 30_000;
 
@@ -23,10 +43,8 @@ export class WaitingUnits {
   readonly #ports: WaitingPorts;
   /** All units that have waited in this run. muster-unpark.service empties the saved list even if corosync then fails. */
   #seen: ParkedUnit[] = [];
-  /** The units that have a job behind the gate, with the first job that this run has seen of each. */
-  readonly #jobs = new Map<string, number>();
-  /** The parked units with a stand-in. muster-unpark.service may take them off the saved list before muster has looked. */
-  #watched: readonly string[] = [];
+  /** True once the wait has lasted beyond its first seconds. */
+  #hasWaited = false;
 
   constructor(ports: WaitingPorts) {
     this.#ports = ports;
@@ -40,7 +58,7 @@ export class WaitingUnits {
   async load(): Promise<void> {
     const saved = await readParked(this.#ports);
     this.#remember(saved);
-    this.#watched = [...new Set([...this.#watched, ...watchedOf(saved)])];
+    await this.#watchRemaining(saved);
   }
 
   /** Lists the units whose jobs wait behind the gate. */
@@ -49,77 +67,126 @@ export class WaitingUnits {
     const ofTheSite = queued.filter(({ unit }) => !isOfMuster(unit) && !sbds.includes(unit));
     const [beyond, bound] = await Promise.all([unitsBeyondTheBoot(graph, ports.systemd), boundUnits(queued, ports)]);
     const found = [...ofTheSite.map(asQueued), ...beyond];
-    for (const { unit, id } of [...graph.values()].flat()) if (!this.#jobs.has(unit)) this.#jobs.set(unit, id);
+    const watched = await this.#watch(found.filter(isWatchedWhileWaiting));
 
     const saved = await readParked(ports);
-    const lines = found.map(one => saved.find(({ unit }) => unit === one.unit) ?? one);
+    const lines = found.map((line): ParkedUnit => {
+      const known = saved.find(({ unit }) => unit === line.unit) ?? line;
+      const isWatched = isWatchedWhileWaiting(line) && watched.includes(line.unit);
+      return isWatched ? { ...known, isWatched, wasQueued: true } : known;
+    });
     const list = mergeLists(mergeLists(lines, bound), saved);
     this.#remember(list);
-    if (list.length > saved.length) await writeList(list, ports);
+    const isSaved = ({ unit, isWatched = false, wasQueued = false }: ParkedUnit): boolean =>
+      saved.some(old => old.unit === unit && old.isWatched === isWatched && old.wasQueued === wasQueued);
+    if (list.every(isSaved)) return;
+    await writeList(list, ports);
+    if (this.#hasWaited) await this.#noteWait();
   }
 
-  /** Forgets the units that somebody has stopped one by one, so that they stay down. */
-  async dropStopped(): Promise<void> {
-    const jobless = await this.#withoutJobBesideDaemons();
-    if (jobless.length === 0) return;
+  /** Notes which units have lost their job to a stop. Call this soon after it, so that their next stop shows too. */
+  async reviewStops({ hasStoppedStack = false } = {}): Promise<void> {
+    if (!this.#seen.some(({ isWatched }) => isWatched)) return;
+    const parked = await parkStoppedJobs(await this.#readAll(), this.#ports, { hasStoppedStack });
+    if (parked.length === 0) return;
+    const update = (line: ParkedUnit): ParkedUnit => parked.find(({ unit }) => unit === line.unit) ?? line;
+    await writeList((await this.#readAll()).map(update), this.#ports);
+  }
 
-    // Read the list after the jobs, because another process that parks marks each unit before it takes its job.
-    const saved = await readParked(this.#ports);
-    const stopped: string[] = [];
-    for (const unit of jobless) {
-      this.#jobs.delete(unit);
-      const isParked = saved.some(one => one.unit === unit && !one.wasQueued);
-      if (!isParked && !(await this.#lacksDependency(unit, stopped))) stopped.push(unit);
+  /**
+   * Keeps the dependencies of the waiting units as they are: finished, running or stopped. It may reload systemd. Returns
+   * false if no unit waits yet.
+   */
+  async prepareLateStart({ isStarting }: { readonly isStarting: boolean }): Promise<boolean> {
+    const ports = this.#ports;
+    const names = this.#seen.map(({ unit }) => unit);
+    const parkable = this.#seen.filter(({ role }) => role !== 'beyond').map(({ unit }) => unit);
+    if (parkable.length === 0) return false;
+    await this.reviewStops();
+    if (isStarting) {
+      await spareFinishedOneshots(names, ports);
+      return true;
     }
-    await this.#forget(new Set(stopped));
-  }
 
-  /** Does the same for parked units. Call this before a start, because a later stop of the cluster reaches them all. */
-  async dropStoppedWhileParked(): Promise<void> {
-    const watched = this.#watched;
-    this.#watched = [];
-    if (watched.length > 0) await this.#forget(await stoppedWhileParked(watched, this.#ports.systemd));
+    await this.#noteWait();
+    const watched = await readWatched(this.#seen, ports);
+    await linkStandIns(watched, ports);
+    await spareFinishedOneshots(names, ports);
+    await keepNeeded(await findNeededUnits(parkable, ports), ports);
+    // One of the two steps above may have reloaded systemd already.
+    if ((await withoutLink(watched, askOnce(ports.systemd))).length > 0) await ports.systemd.reload().catch(logError);
+    return true;
   }
 
   /** Leaves all units that have waited to the next start of the cluster, no matter who makes it. */
   async leaveToNextStart(): Promise<void> {
-    if (this.#seen.length > 0) await writeParked(mergeLists(await readParked(this.#ports), this.#seen), this.#ports);
+    if (this.#seen.length === 0) return;
+    await this.reviewStops();
+    await writeParked(await this.#readAll(), this.#ports);
   }
 
   /** Starts what still has to start, now that the cluster runs, and empties the saved list. */
   async start({ hasStoppedStack }: { readonly hasStoppedStack: boolean }, signal: AbortSignal): Promise<void> {
+    const ports = this.#ports;
     await this.load();
-    await this.dropStoppedWhileParked();
-    const saved = await readParked(this.#ports);
+    if (this.#seen.length === 0) return;
+    await this.reviewStops({ hasStoppedStack });
     // With the cluster, systemd has also stopped the units that need it.
-    const asOwed = (one: ParkedUnit) => (hasStoppedStack && one.role === 'needs' ? { ...one, wasQueued: false } : one);
-    const all = mergeLists(saved, this.#seen).map(asOwed);
+    const asOwed = (line: ParkedUnit) =>
+      hasStoppedStack && line.role === 'needs' ? { ...line, wasQueued: false } : line;
+    const all = (await this.#readAll()).map(asOwed);
     const beyond = all.filter(({ role }) => role === 'beyond');
-    const before = all.filter(one => !beyond.includes(one));
-    await startOwed(before, this.#ports);
+    const before = all.filter(({ role }) => role !== 'beyond');
+    await startOwed(before, all, ports, signal);
     await this.#letComeFirst(before, beyond, signal);
-    await startOwed(beyond, this.#ports);
-    if (this.#seen.length > 0) await writeParked([], this.#ports);
-    for (const { unit } of all.filter(({ isWatched }) => isWatched))
-      await this.#ports.systemd.stopAlone(standInOf(unit));
+    await startOwed(beyond, all, ports, signal);
+    await writeParked([], ports);
+    // After a wait, `muster status` needs the stand-ins to tell a stopped unit from one that did not come up.
+    if (all.some(({ isWatched }) => isWatched) && (await readWaited(ports)).length === 0) await endStandIns(all, ports);
   }
 
-  async #forget(units: ReadonlySet<string>): Promise<void> {
-    if (units.size === 0) return;
-    const stays = ({ unit }: ParkedUnit) => !units.has(unit);
-    const watched = this.#seen.filter(one => one.isWatched && !stays(one));
-    this.#seen = this.#seen.filter(stays);
-    await writeList((await readParked(this.#ports)).filter(stays), this.#ports);
-    for (const { unit } of watched) await this.#ports.systemd.stopAlone(standInOf(unit));
+  async #readAll(): Promise<ParkedUnit[]> {
+    return mergeLists(await readParked(this.#ports), this.#seen);
+  }
+
+  async #noteWait(): Promise<void> {
+    this.#hasWaited = true;
+    if (this.#seen.some(isWatchedWhileWaiting)) await addToWaited(this.#seen, this.#ports);
+  }
+
+  /** Gives these units and their dependencies a stand-in. Returns all units that have one. */
+  async #watch(lines: readonly ParkedUnit[]): Promise<string[]> {
+    if (lines.length === 0) return [];
+    const { systemd } = this.#ports;
+    const known = await readWatched(this.#seen, this.#ports);
+    // Before the link is made, a start of a unit does not bring its stand-in back.
+    const startedAgain = (await systemd.list(await withEndedStandIn(known, systemd))).filter(isUpOrStarting);
+    await Promise.all(startedAgain.map(({ name }) => startStandIn(name, systemd)));
+    const units = lines.map(({ unit }) => unit);
+    return watchUnits(units, known, this.#ports);
+  }
+
+  /** Watches what others have listed, and the units with BindsTo= once systemd has stopped them with the cluster. */
+  async #watchRemaining(saved: readonly ParkedUnit[]): Promise<void> {
+    const lines = saved.filter(line => isWatchedWhileWaiting(line) && !line.wasQueued && !line.isWatched);
+    if (lines.length === 0) return;
+    const states = await this.#ports.systemd.list(lines.map(({ unit }) => unit));
+    const down = lines.filter((_, place) => !isUp(states[place]) && states[place]?.activeState !== 'activating');
+    const watched = await this.#watch(down);
+    const added = down.map(({ unit }) => unit).filter(unit => watched.includes(unit));
+    if (added.length === 0) return;
+
+    const mark = (line: ParkedUnit): ParkedUnit => (added.includes(line.unit) ? { ...line, isWatched: true } : line);
+    this.#seen = this.#seen.map(mark);
+    await writeList((await readParked(this.#ports)).map(mark), this.#ports);
   }
 
   /** No order makes a failed web server wait for a parked mount any more, because remote-fs.target has been reached. */
   async #letComeFirst(first: readonly ParkedUnit[], then: readonly ParkedUnit[], signal: AbortSignal): Promise<void> {
     const { systemd, clock } = this.#ports;
-    const statesOf = (units: readonly ParkedUnit[]) => systemd.list(units.map(({ unit }) => unit));
-    if (!(await statesOf(then)).some(({ activeState }) => activeState === 'failed')) return;
+    if ((await findOwed(then, systemd)).length === 0) return;
 
-    const starting = (await statesOf(first)).filter(({ job }) => job !== undefined);
+    const starting = (await systemd.list(first.map(({ unit }) => unit))).filter(({ job }) => job !== undefined);
     const ends = starting.map(async ({ name }) => (await systemd.follow(name)).ended);
     await within(settleAll(ends), catchUpLimit, clock, signal);
   }
@@ -130,32 +197,11 @@ export class WaitingUnits {
       this.#seen,
     );
   }
+}
 
-  /** Returns the units that have lost their job although the daemons still have theirs. One call shows both. */
-  async #withoutJobBesideDaemons(): Promise<string[]> {
-    const units = this.#seen.map(({ unit }) => unit).filter(unit => this.#jobs.has(unit));
-    if (units.every(unit => clusterDaemons.includes(unit))) return [];
-
-    const states = await this.#ports.systemd.list(units);
-    const daemons = states.filter(({ name }) => clusterDaemons.includes(name));
-    if (daemons.length === 0 || daemons.some(({ name, job }) => job?.id !== this.#jobs.get(name))) return [];
-    return states
-      .filter(({ job, activeState }) => job?.type !== 'start' && activeState === 'inactive')
-      .map(({ name }) => name);
-  }
-
-  /** True if the unit may have lost its job to a dependency that went down or did not come, such as a disk of the late storage. */
-  async #lacksDependency(unit: string, stopped: readonly string[]): Promise<boolean> {
-    const { systemd, clock } = this.#ports;
-    const { requires, bindsTo } = await systemd.unit(unit);
-    const names = [...requires, ...bindsTo].filter(name => !stopped.includes(name));
-    const needed = await Promise.all(names.map(name => systemd.unit(name)));
-    return needed.some(({ job, activeState, inactiveExitAt, inactiveEnterAt }) => {
-      if (activeState === 'failed' || job?.type === 'stop') return true;
-      if (inactiveEnterAt > 0 && clock.now() < inactiveEnterAt + lately) return true;
-      return activeState === 'inactive' && inactiveExitAt === 0 && job === undefined;
-    });
-  }
+/** muster starts its own services whatever happens, and muster-waiting.target shows a stop of a daemon. */
+function isWatchedWhileWaiting({ unit, role }: ParkedUnit): boolean {
+  return role !== 'own' && !clusterDaemons.includes(unit);
 }
 
 /** A unit that a daemon pulls in never starts without that daemon, whatever its own dependencies say. */

@@ -509,6 +509,10 @@ export const findings = {
     'The cluster property `stop-all-resources` is set, so pacemaker runs no resource. It lasts through a reboot.',
     'Run `crm_attribute --name stop-all-resources --delete`.',
   ),
+  'unit-left-down': warning(
+    'A unit waited for the cluster at boot. The cluster runs now, but the unit has not started, or has failed within a minute. Nobody has stopped it. A unit that it requires may have failed, or may have been stopped when the cluster started.',
+    'Read `systemctl status UNIT`, repair the cause, and run `systemctl start UNIT`. If the unit should stay down, `systemctl stop UNIT` ends this warning.',
+  ),
   'votes-too-high': warning(
     'All nodes of corosync.conf are there, but corosync expects more votes, so the cluster has no quorum. It still counts removed nodes, or `expected_votes` is too high.',
     'Make sure that no removed node runs its cluster. Remove `expected_votes` from corosync.conf on all nodes, and run the command in the finding.',

@@ -4,7 +4,7 @@
  * uninstall can be repeated.
  */
 import { earlierStartsTarget, enabledMark } from '../gate/enabled.ts';
-import { readParked } from '../gate/parked-list.ts';
+import { readParked, readWaited } from '../gate/parked-list.ts';
 import { removeLoginMessage } from '../gate/pointers.ts';
 import { gateUnit } from '../gate/units.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
@@ -98,7 +98,8 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
  */
 async function handBackParkedUnits({ files, systemd, commands, program }: InstallContext): Promise<void> {
   const [gate, parked] = await Promise.all([systemd.unit(gateUnit), readParked({ files, systemd })]);
-  if (gate.job === undefined && parked.length === 0) return;
+  const waited = await readWaited({ files, systemd });
+  if (gate.job === undefined && parked.length + waited.length === 0) return;
   const { fallback } = await layoutOf(files, program);
   await commands.run(['sh', fallback, 'hand-back'], { timeout: 120_000, signal: new AbortController().signal });
 }

@@ -25,7 +25,7 @@ import type { Observer } from './observer.ts';
 import { isStoppedOnPurpose } from './on-purpose.ts';
 import { diagnoseLaterFailure, recheck } from './recheck.ts';
 import type { FileView, StatusView } from './view.ts';
-import { waitingUnits } from './waiting-units.ts';
+import { inspectWaitingUnits, nothingWaits, warnOfLeftDown } from './waiting-units.ts';
 
 /** How long `muster status` waits for a daemon's answer. It is short, because a person is waiting. */
 export const patienceOfPeople: Milliseconds = 2000;
@@ -63,16 +63,18 @@ export async function inspectNode(
 
   const asking = caller.withPortsToLook(async ports => {
     const inspection = { caller, ports, signal, ...manner };
-    const [units, rechecks, nextBoot, waiting] = await Promise.all([
+    const [units, rechecks, nextBoot, { waiting, stopped, leftDown }] = await Promise.all([
       inspectUnits(config, inspection).then(seen => withNeeds(seen, loaded, inspection)),
       ended && config ? recheck(ended, config, inspection) : [],
       config && !lastRun.running ? forecastIfRunning(config, inspection, forecast) : undefined,
-      caller.bus === 'system' ? waitingUnits(ports) : [],
+      caller.bus === 'system' ? inspectWaitingUnits(ports) : nothingWaits,
     ]);
     const fall = ended && (await diagnoseLaterFailure(ended, units.daemons, inspection));
     const disabled = config && caller.usesBootFile && (await isClusterDisabled(config, ports));
     const live = { ...units, rechecks, fall, nextBoot, waiting, isDisabled: disabled === true, sawSystemd: true };
-    return withEvidence({ ...stored, ...live }, inspection);
+    // A run in progress may still request the units.
+    const obstacles = [...units.obstacles, ...warnOfLeftDown(lastRun.running ? [] : leftDown)];
+    return withEvidence({ ...stored, ...live, obstacles, stoppedUnits: stopped }, inspection);
   });
 
   return asking.catch(async (error: unknown) => {

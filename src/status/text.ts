@@ -3,6 +3,7 @@ import { describeCount } from '../checks/cluster/resources/exclusions.ts';
 import { clusterDaemons } from '../cluster/units.ts';
 import { apply, initialState, type RunState } from '../engine/state.ts';
 import { formatDuration } from '../lib/duration.ts';
+import { shellQuote } from '../lib/shell.ts';
 import { count, shortList } from '../lib/text.ts';
 import { earlierOf } from '../report/boot-so-far.ts';
 import { progressLines } from '../report/live/frame.ts';
@@ -54,6 +55,7 @@ export function renderStatus(view: StatusView, style: Style): string {
   addEvidence(page, view);
   addWayToStop(page, view);
   addWaiting(page, view);
+  addStoppedUnits(page, view);
   addDaemons(page, view.daemons);
   if (view.nextBoot) addBriefly(page, view.nextBoot);
   return String(page);
@@ -144,6 +146,19 @@ function addWaiting(page: Page, { waiting = [] }: StatusView): void {
     mostListed,
   );
   page.say('  units:   ', `${phase}, and these start with the cluster: ${units}`);
+}
+
+function addStoppedUnits(page: Page, { stoppedUnits = [], daemons }: StatusView): void {
+  if (stoppedUnits.length === 0) return;
+  const isClusterUp = daemons.every(({ unit, active }) => !clusterDaemons.includes(unit) || active === 'active');
+  // A unit that requires the cluster would start it before its prerequisites.
+  const when = isClusterUp ? '' : ' once the cluster runs';
+  const names = stoppedUnits.map(unit => shellQuote(unit)).join(' ');
+  page.say(
+    '  stopped: ',
+    `these stay down, because a stop or a conflict has reached them: ${shortList(stoppedUnits, mostListed)}`,
+  );
+  page.remedy('           ', `to start them${when}: systemctl start ${names}`);
 }
 
 /** crmsh and Ansible send no stop to an inactive unit, so their stop does not end a wait. */

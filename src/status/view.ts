@@ -54,6 +54,8 @@ export interface StatusView {
   readonly nextBoot?: NextBoot | undefined;
   /** The units that wait for the cluster. */
   readonly waiting?: readonly WaitingUnit[];
+  /** The units that have waited for the cluster, and stay down because of a stop or a conflict. */
+  readonly stoppedUnits?: readonly string[];
   /** The commands that enable the cluster and show the log of the last boot on this node. */
   readonly commands?: Readonly<Record<'enable' | 'lastBoot', string>>;
   /** True if the cluster is disabled on this node, as after `pcs cluster disable`. */

@@ -1,9 +1,16 @@
-/** Finds the units that wait for the cluster, for `muster status`. */
-import { isOwed, readParked } from '../gate/parked-list.ts';
-import { stoppedWhileParked, watchedOf } from '../gate/stand-ins.ts';
-import { clusterDaemons } from '../cluster/units.ts';
+/** Finds the units that wait for the cluster, or have waited in vain, for `muster status`. */
+import { findOwed, hasFailed, isSwitchedOff } from '../gate/owed.ts';
+import { readParked, readWaited, type ParkedUnit } from '../gate/parked-list.ts';
+import { findStops } from '../gate/stops.ts';
+import { catchUpUnit, runFolder } from '../gate/units.ts';
+import { clusterDaemons, qdevice } from '../cluster/units.ts';
+import { logError } from '../lib/debug-log.ts';
+import type { Milliseconds } from '../lib/duration.ts';
+import { shellQuote } from '../lib/shell.ts';
+import { shortList } from '../lib/text.ts';
+import type { Obstacle } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
-import { isUp } from '../systemd/systemd.ts';
+import { isInactive, isUp, type Systemd, type UnitFacts } from '../systemd/systemd.ts';
 
 export interface WaitingUnit {
   readonly unit: string;
@@ -11,18 +18,78 @@ export interface WaitingUnit {
   readonly queued: boolean;
 }
 
-export async function waitingUnits(ports: Pick<Ports, 'files' | 'systemd'>): Promise<WaitingUnit[]> {
-  const listed = await readParked(ports);
-  const daemons = listed.map(({ unit }) => unit).filter(unit => clusterDaemons.includes(unit));
-  if (daemons.length > 0 && (await ports.systemd.list(daemons)).every(isUp)) return [];
+export interface WaitingView {
+  readonly waiting: readonly WaitingUnit[];
+  /** The units that have waited, and stay down because of a stop or a conflict. */
+  readonly stopped: readonly string[];
+  /** The other units that have waited, and are down although the cluster runs. */
+  readonly leftDown: readonly string[];
+}
 
-  const stopped = await stoppedWhileParked(watchedOf(listed), ports.systemd);
-  const found = listed
-    .filter(({ unit }) => !daemons.includes(unit) && !stopped.has(unit))
-    .map(async (one): Promise<WaitingUnit[]> => {
-      const facts = await ports.systemd.unit(one.unit);
-      const queued = facts.job !== undefined && facts.activeState === 'inactive';
-      return queued || isOwed(one, facts) ? [{ unit: one.unit, queued }] : [];
-    });
+type WaitingPorts = Pick<Ports, 'files' | 'systemd'>;
+
+export const nothingWaits: WaitingView = { waiting: [], stopped: [], leftDown: [] };
+/** A unit that has stayed active this long has come up. Its later failure has nothing to do with the wait. */
+const provenAfter: Milliseconds = 60_000;
+
+export async function inspectWaitingUnits(ports: WaitingPorts): Promise<WaitingView> {
+  // Most boots leave no list, and then systemd is not asked.
+  const names = await ports.files.list(runFolder).catch(logError);
+  if (!names?.some(name => /^(parked|waited)\./.test(name))) return nothingWaits;
+
+  const [parked, waited] = await Promise.all([readParked(ports), readWaited(ports)]);
+  const daemons = clusterDaemons.filter(daemon => [...parked, ...waited].some(({ unit }) => unit === daemon));
+  const isClusterUp = daemons.length > 0 && (await ports.systemd.list(daemons)).every(isUp);
+  return isClusterUp ? inspectAfterStart(waited, ports) : inspectBeforeStart(parked, ports);
+}
+
+async function inspectBeforeStart(listed: readonly ParkedUnit[], ports: WaitingPorts): Promise<WaitingView> {
+  const others = listed.filter(({ unit }) => !clusterDaemons.includes(unit));
+  const [{ stopped }, owedLines, states] = await Promise.all([
+    findStops(listed, ports),
+    findOwed(others, ports.systemd),
+    ports.systemd.list(others.map(({ unit }) => unit)),
+  ]);
+  const owed = owedLines.map(({ unit }) => unit);
+  const waiting = states
+    .map(({ name, job, activeState }) => ({ unit: name, queued: job !== undefined && activeState === 'inactive' }))
+    .filter(({ unit, queued }) => !stopped.has(unit) && (queued || owed.includes(unit)));
+  return { waiting, stopped: owed.filter(unit => stopped.has(unit)), leftDown: [] };
+}
+
+async function inspectAfterStart(waited: readonly ParkedUnit[], ports: WaitingPorts): Promise<WaitingView> {
+  // The status has rows of their own for the services of muster.yaml.
+  const others = waited.filter(({ unit, role }) => role !== 'own' && unit !== qdevice);
+  const down = await findNeverUp(others, ports.systemd);
+  if (down.length === 0) return nothingWaits;
+
+  const [{ stopped }, [catchUp]] = await Promise.all([findStops(waited, ports), ports.systemd.list([catchUpUnit])]);
+  const leftDown = catchUp?.job ? [] : down.filter(unit => !stopped.has(unit));
+  return { waiting: [], stopped: down.filter(unit => stopped.has(unit)), leftDown };
+}
+
+async function findNeverUp(lines: readonly ParkedUnit[], systemd: Systemd): Promise<string[]> {
+  const states = await systemd.list(lines.map(({ unit }) => unit));
+  const down = lines.filter((_, place) => isInactive(states[place]) && states[place]?.job === undefined);
+  const found = down.map(async (line): Promise<string[]> => {
+    const facts = await systemd.unit(line.unit);
+    return facts.loadState !== 'loaded' || isSwitchedOff(line, facts) || hasComeUp(facts) ? [] : [line.unit];
+  });
   return (await Promise.all(found)).flat();
+}
+
+/** A unit that has ended well, or that its own condition has skipped, counts too. */
+function hasComeUp(facts: UnitFacts): boolean {
+  if (hasFailed(facts)) return facts.activeExitAt - facts.activeEnterAt >= provenAfter;
+  return facts.conditionAt > 0 || facts.inactiveExitAt > 0;
+}
+
+export function warnOfLeftDown(units: readonly string[]): Obstacle[] {
+  if (units.length === 0) return [];
+  const names = units.map(unit => shellQuote(unit)).join(' ');
+  const command = `systemctl start ${names}`;
+  const effect = `${shortList(units, 3)} did not come up`;
+  const message = `${shortList(units)} waited for the cluster at boot, but did not come up with it`;
+  const remedy = `see why: systemctl status ${names}; then: ${command}; or, to end this warning: systemctl stop ${names}`;
+  return [{ code: 'unit-left-down', severity: 'warning', effect, blocks: false, message, remedy, command }];
 }

@@ -85,6 +85,7 @@ const unitFields = {
   wantedBy: list('WantedBy'),
   requiredBy: list('RequiredBy'),
   boundBy: list('BoundBy'),
+  conflicts: list('Conflicts'),
   /** The loaded units that name this one in `Conflicts=`. */
   conflictedBy: list('ConflictedBy'),
   upheldBy: list('UpheldBy'),

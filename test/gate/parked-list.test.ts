@@ -49,7 +49,8 @@ test('the list does not outlive a soft-reboot', async () => {
   one.world.systemd.vanish('sysinit.target');
   one.world.systemd.administrator.start('sysinit.target');
   await one.pass(0);
-  expect(await readParked(one.ports)).toEqual([]);
+  const nextProcess = { ...one.ports, systemd: { ...one.ports.systemd } };
+  expect(await readParked(nextProcess)).toEqual([]);
 });
 
 test('a full /run fails neither writing nor reading', async () => {

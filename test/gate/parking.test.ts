@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { jobsBehindTheGate, unitsBehindTheGate } from '../../src/gate/behind-the-gate.ts';
+import { startWithoutCluster } from '../../src/gate/owed.ts';
 import { writeParked } from '../../src/gate/parked-list.ts';
-import { keepClusterDown, leaveQueue, openGate, park, startWithoutCluster } from '../../src/gate/parking.ts';
+import { keepClusterDown, leaveQueue, openGate, park } from '../../src/gate/parking.ts';
 import { bootUnit, gateUnit } from '../../src/gate/units.ts';
 import { corosync, pacemaker, pcsd } from '../../src/cluster/units.ts';
 import { boot, follows, multiUser, needs, sbdUnit, wants, withSbd, type Boot } from './support/boot.ts';
@@ -105,7 +106,11 @@ test('a parked unit that only wants the cluster comes back without it, and the o
   await parkAll(one);
   await openGate(one.ports);
   await one.pass(5000);
-  await startWithoutCluster(({ role }) => role === 'wants' || role === 'follows', one.ports);
+  await startWithoutCluster(
+    ({ role }) => role === 'wants' || role === 'follows',
+    one.ports,
+    new AbortController().signal,
+  );
   await one.pass(5000);
   expect(one.started().toSorted()).toEqual([follows.name, multiUser, pcsd, wants.name]);
   expect(await one.parked()).toEqual([`${corosync} own`, `${pacemaker} own`, `${needs.name} needs`]);

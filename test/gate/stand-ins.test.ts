@@ -7,15 +7,21 @@ const part = { ...follows, name: 'part.service', partOf: [follows.name] };
 const enabled = [follows, part, needs];
 const names = enabled.map(({ name }) => name);
 
-test('a parked unit that is stopped between two attempts stays down with its part, and no stand-in is left', async () => {
+test('a parked unit that is stopped between two attempts stays down with its part', async () => {
   const one = await lateBy(60_000, { file: waitsForData('deadline: 10s\n'), enabled });
   await one.run('up');
   one.systemctl(10_500, 'stop', follows.name);
   await one.pass(1000);
-  expect((await one.run('status')).out).not.toContain(part.name);
+  expect((await one.run('status')).out).toContain(`systemctl start ${part.name} ${follows.name}`);
   await one.run('up');
   expect(startsOfAll(one, names)).toEqual([[], [], [60_300]]);
-  expect(one.world.systemd.activeUnits(names.map(standInOf))).toEqual([]);
+});
+
+test('a short wait leaves no stand-in, and costs no reload', async () => {
+  const node = await lateBy(1000, { enabled });
+  await node.run('up');
+  expect(node.world.systemd.activeUnits(names.map(standInOf))).toEqual([]);
+  expect(node.world.systemd.requests.map(({ method }) => method)).not.toContain('reload');
 });
 
 test('a stop and a start of a parked unit keep no other one down', async () => {

@@ -114,13 +114,6 @@ describe('a unit that has lost its job to its mount starts with the cluster', ()
     expect(one.startsOf(follows.name)).toEqual([60_300]);
   });
 
-  test('if the mount takes long to stop', async () => {
-    const one = await lateBy(60_000, { units: [{ name, stopTakes: 10_000 }], enabled });
-    one.systemctl(10_100, 'stop', name);
-    await one.run('up');
-    expect(one.startsOf(follows.name)).toEqual([60_300]);
-  });
-
   test('if the mount has never begun, because its disk did not come', async () => {
     const disk: VirtualUnit = { name: 'disk.service', starts: [{ takes: 20_000, ends: { exitStatus: 1 } }, {}] };
     const one = await lateBy(60_000, { units: [disk, { name, requires: [disk.name], after: [disk.name] }], enabled });

@@ -31,6 +31,7 @@ export function plainUnit(name: string): UnitDetails {
     wantedBy: [],
     requiredBy: [],
     boundBy: [],
+    conflicts: [],
     conflictedBy: [],
     upheldBy: [],
     triggeredBy: [],

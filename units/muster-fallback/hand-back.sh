@@ -5,11 +5,15 @@ hand_back() {
   find_parked_list || return 0
   empty_gate
   open_gate
-  [ -e "$parked" ] && ! cluster_is is_active || return 0
+  if [ ! -e "$parked" ] || cluster_is is_active; then
+    remove_stand_ins
+    return 0
+  fi
   cp "$0" "$folder/muster-fallback" || return
   for daemon in $daemons; do
-    mkdir -p "$runtime_units/$daemon.wants"
-    ln -sf ../muster-unpark.service "$runtime_units/$daemon.wants/"
+    # A link would not last, because `systemctl disable` of systemd 239 also removes those in /run.
+    mkdir -p "$runtime_units/$daemon.d"
+    printf '[Unit]\nWants=muster-unpark.service\n' >"$runtime_units/$daemon.d/80-muster.conf"
   done
   for unit in $handed_back; do
     text=$(systemctl cat "$unit") || continue
@@ -22,11 +26,26 @@ hand_back() {
 
 remove_handed_back() {
   while is_run_in_progress; do sleep 1; done
-  for daemon in $daemons; do rm -f "$runtime_units/$daemon.wants/muster-unpark.service"; done
+  remove_marks
+  for daemon in $daemons; do
+    # Up to 0.4.0, a link did the work of the drop-in.
+    rm -f "$runtime_units/$daemon.d/80-muster.conf" "$runtime_units/$daemon.wants/muster-unpark.service"
+  done
   for unit in $handed_back muster.service; do rm -f "$runtime_units/$unit"; done
   rm -f "$folder/muster-fallback"
+  remove_stand_ins
   systemctl daemon-reload
   if is_active muster.service && [ "$(property muster.service LoadState)" = not-found ]; then
     systemctl stop --no-block --job-mode=ignore-dependencies muster.service
   fi
+}
+
+remove_stand_ins() {
+  rm -f "$folder/waited.$boot"
+  watched=$(cat "$folder/watched.$boot" 2>/dev/null)
+  # A run that is still in progress would take the end of a stand-in for a stop.
+  if is_run_in_progress; then return 0; fi
+  rm -f "$folder/watched.$boot"
+  for unit in $watched $(stand_ins_of "$watched"); do rm -f "$runtime_units/$unit.d/70-muster.conf"; done
+  systemctl stop --no-block "$(stand_ins_of '*')"
 }

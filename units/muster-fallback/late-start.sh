@@ -22,13 +22,21 @@ catch_up() {
   # `pcs cluster start` requests pacemaker while this runs after corosync. systemd merges the two jobs of this unit then.
   wait_until 3 cluster_is is_up_or_queued
   while cluster_is has_job; do sleep 1; done
-  rm -rf "$folder/finished.$boot"
-  cluster_is is_active || return 0
-  rm -f "$folder/once"
+  until cluster_is is_active; do
+    remove_marks
+    cluster_is is_up_or_queued || return 0
+    # A request has come just now, and its job for this unit has merged with the running one.
+    mark_finished
+    while cluster_is has_job; do sleep 1; done
+  done
   if ! is_run_in_progress && grep -qs ' beyond' "$parked"; then
     # No order makes a web server wait for a parked mount any more, because remote-fs.target has been reached.
     wait_until 30 has_only_own_jobs
     request beyond
   fi
+  remove_marks
+  # A later restart of the cluster runs the oneshots, as on any node. But the watcher may still have units to request.
+  [ ! -e "$folder/unpark" ] || mv -f "$folder/once" "$folder/once.$boot" 2>/dev/null
+  rm -f "$folder/once"
   if [ -e "$folder/muster-fallback" ]; then remove_handed_back; fi
 }

@@ -9,7 +9,7 @@
 #   catch-up    muster-catch-up.service: starts again what has failed after a boot that ended without the cluster.
 #   hand-back   the removal of muster: leaves in /run all that the parked units need to start with the cluster.
 #
-# The files of src/gate explain what muster writes for this script. test/units/muster-fallback/contract.test.ts holds both to it.
+# The files of src/gate explain what muster writes for this script. Tests hold both sides to it.
 set -fu
 # `muster uninstall` runs this script with the umask of a shell, and it then writes units.
 umask 022
@@ -22,20 +22,25 @@ login_message=$root/run/motd.d/muster
 runtime_units=$root/run/systemd/system
 gate=muster-gate.service
 daemons='corosync.service pacemaker.service pacemaker_remote.service'
+# A drop-in sets MUSTER_CLUSTER on a node where corosync is the whole cluster.
+cluster=${MUSTER_CLUSTER:-pacemaker.service pacemaker_remote.service}
 handed_back='muster-unpark.service muster-once.service muster-catch-up.service muster-waiting.target muster-wanted.target
   parked-by-muster@.target'
 # A pattern for whole names, because a site may have other units that begin with muster-.
 own_units='muster(-(gate|fallback|unpark|once|catch-up|stop-order|guard))?\.service'
-own_units=$own_units'|muster-(waiting|requested|boot|stop-order|wanted|starts)\.target'
+own_units=$own_units'|muster-(waiting|requested|boot|stop-order|wanted|starts)\.target|parked-by-muster@.*'
 # In seconds.
 unable_limit=15
 silence_limit=120
+unheard_limit=15
 # Attempts in a row that gave signs of life and then died.
 crash_limit=5
 
+. ./words.sh
 . ./systemd.sh
 . ./list.sh
 . ./stops.sh
+. ./owed.sh
 . ./once.sh
 . ./late-start.sh
 . ./gate.sh

@@ -8,16 +8,36 @@ once() {
     rm -f "$folder/once"
     return 0
   fi
-  find_parked_list && mkdir -p "$folder/finished.$boot" || return 0
-  while read -r unit; do
-    has_finished "$unit" || continue
-    true >"$folder/finished.$boot/$unit"
-  done <"$folder/once"
+  if find_parked_list; then mark_finished; fi
 }
 
-has_finished() { # UNIT
-  ended_at=$(property "$1" InactiveEnterTimestampMonotonic)
-  [ "$(property "$1" ActiveState)" = inactive ] && [ "$ended_at" != 0 ] || return 1
-  # `systemctl reset-failed` makes a failed unit inactive too, but by a later change of state.
-  [ "$(property "$1" StateChangeTimestampMonotonic)" = "$ended_at" ]
+mark_finished() {
+  oneshots=$(cat "$folder/once" 2>/dev/null) && mkdir -p "$folder/finished.$boot" || return 0
+  show_each "$fact_names" "$oneshots" | while read -r unit facts; do
+    read_facts "$facts"
+    if is_finished_oneshot; then true >"$folder/finished.$boot/$unit"; fi
+  done
+}
+
+# A request pulls muster-once.service in only through a daemon that is down, so this makes the marks itself.
+while_oneshots_are_skipped() { # COMMAND...
+  [ -e "$folder/once" ] || mv -f "$folder/once.$boot" "$folder/once" 2>/dev/null
+  mark_finished
+  "$@"
+  status=$?
+  [ ! -e "$folder/once" ] || systemctl start --no-block --job-mode=fail muster-catch-up.service
+  return "$status"
+}
+
+# systemd tests a condition only when the job runs, which may be long after the request.
+are_marks_needed() {
+  marked=$(find "$folder/finished.$boot" -type f 2>/dev/null | sed 's|.*/||')
+  # A systemd that does not answer may still have the jobs.
+  job_ids=$(show_each Job "muster-once.service $cluster $marked") || return 0
+  case $job_ids in *Job=[1-9]*) ;; *) return 1 ;; esac
+}
+
+remove_marks() {
+  while are_marks_needed; do sleep 1; done
+  rm -rf "$folder/finished.$boot"
 }

@@ -20,9 +20,8 @@ is_stopped() { # UNIT
   [ "$(property "$1" ActiveState)" = inactive ] && [ "$(property "$1" LoadState)" = loaded ]
 }
 
-# A drop-in sets MUSTER_CLUSTER on a node where corosync is the whole cluster.
 cluster_is() { # TEST
-  for daemon in ${MUSTER_CLUSTER:-pacemaker.service pacemaker_remote.service}; do
+  for daemon in $cluster; do
     if "$1" "$daemon"; then return 0; fi
   done
   return 1
@@ -32,16 +31,70 @@ is_in_cluster() {
   is_active corosync.service pacemaker_remote.service
 }
 
-has_word() { # TEXT WORD
-  for each in $1; do
-    [ "$each" != "$2" ] || return 0
-  done
-  return 1
+# Prints the units that these properties name. A name with a backslash is shown in quotes, with the backslash doubled.
+units_in() { # UNITS PROPERTIES
+  [ -n "$1" ] || return 0
+  # shellcheck disable=SC2086
+  without '' "$(systemctl show --value --property="$2" -- $1 | tr ' ' '\n' | sed '/^"/ { s/"//g; s/\\\\/\\/g; }')" | tr ' ' '\n'
 }
 
-# A name with a backslash is shown in quotes, with the backslash doubled.
-units_in() { # UNIT PROPERTIES
-  property "$1" "$2" | tr ' ' '\n' | sed '/^"/ { s/"//g; s/\\\\/\\/g; }'
+# Prints `UNIT NAME=VALUE...` for each unit. One call asks for all of them, because corosync may be waiting.
+show_each() { # PROPERTIES UNITS
+  asked=$1
+  # shellcheck disable=SC2086
+  set -- $2
+  [ $# -gt 0 ] || return 0
+  answer=$(systemctl show --property="$asked" -- "$@") || return
+  printf '%s\n\n' "$answer" | for name; do
+    while read -r line && [ -n "$line" ]; do name="$name $line"; done
+    printf '%s\n' "$name"
+  done
+}
+
+fact_names=ActiveState,Job,LoadState,UnitFileState,Type,ConditionTimestampMonotonic,StateChangeTimestampMonotonic
+fact_names=$fact_names,InactiveExitTimestampMonotonic,ActiveEnterTimestampMonotonic
+fact_names=$fact_names,ActiveExitTimestampMonotonic,InactiveEnterTimestampMonotonic
+
+# Sets a variable for each of `fact_names`, from a line of `show_each`.
+read_facts() { # LINE
+  active_state='' job_id='' load_state='' file_state='' service_type=''
+  condition_at=0 state_change=0 inactive_exit=0 active_enter=0 active_exit=0 inactive_enter=0
+  for fact in $1; do
+    value=${fact#*=}
+    case ${fact%%=*} in
+      ActiveState) active_state=$value ;;
+      Job) job_id=${value#0} ;;
+      LoadState) load_state=$value ;;
+      UnitFileState) file_state=$value ;;
+      Type) service_type=$value ;;
+      ConditionTimestampMonotonic) condition_at=$value ;;
+      StateChangeTimestampMonotonic) state_change=$value ;;
+      InactiveExitTimestampMonotonic) inactive_exit=$value ;;
+      ActiveEnterTimestampMonotonic) active_enter=$value ;;
+      ActiveExitTimestampMonotonic) active_exit=$value ;;
+      InactiveEnterTimestampMonotonic) inactive_enter=$value ;;
+    esac
+  done
+}
+
+# Prints the units that neither run nor start.
+those_down() { # UNITS
+  show_each ActiveState,Job "$1" | sed -nE '/=deactivating/ s/ .*//p; /Job=[1-9]/d; /=(inactive|failed)/ s/ .*//p'
+}
+
+those_not_active() { # UNITS
+  show_each ActiveState "$1" | sed '/=active$/d; s/ .*//'
+}
+
+# Prints the units and all that the properties lead to. It enters no daemon, and only units that the filter prints.
+reach() { # UNITS PROPERTIES [FILTER]
+  found=$1 level=$1
+  while [ -n "$level" ]; do
+    level=$(without "$found $daemons" "$(units_in "$level" "$2" | grep -vxE "$own_units")")
+    [ $# -lt 3 ] || level=$("$3" "$level")
+    found="$found $level"
+  done
+  printf '%s\n' "$found"
 }
 
 queued_units() {

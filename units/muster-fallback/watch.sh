@@ -71,7 +71,7 @@ note_end_of_attempt() {
 
 # If only the gate's job runs, muster's own job waits for the gate, and would wait for ever.
 is_other_job_running() {
-  systemctl list-jobs --no-legend --full | grep -vF " $gate " | grep -q ' running *$'
+  systemctl list-jobs --no-legend --full | grep -vF -e " $gate " -e ' muster.service ' | grep -q ' running *$'
 }
 
 # Sets `step` to the hundredths of a second since the last call.
@@ -117,13 +117,22 @@ look() {
 # Somebody's start of a daemon waits behind the gate. muster gets one look's time to let it through by itself.
 hear_request() {
   if ! is_active muster-requested.target; then
-    is_request_old='' listens=''
+    is_request_old='' listens='' unheard=0
     # A request in the first seconds may come from a timer. So without muster, only one counts that follows its failure.
     if is_muster_deaf && [ -z "$(why_held)" ]; then listens=yes; fi
   elif [ -n "$listens" ] || is_stopped muster-waiting.target || grep -qs "^$gate_job " "$folder/boot-waits.$boot"; then
     if [ -n "$is_request_old" ] || [ "$state" != running ]; then let_through; fi
     is_request_old=yes
+  elif is_muster_stuck && [ -z "$(why_held)" ]; then
+    let_through
   fi
+}
+
+# Counts the looks since an early request. A working muster heeds or cancels it within seconds, unless other jobs still run.
+is_muster_stuck() {
+  [ "$state" = running ] || return 1
+  if [ "$silent" -lt 1000 ] && is_other_job_running; then unheard=0; else unheard=$((unheard + 1)); fi
+  [ "$unheard" -ge "$unheard_limit" ]
 }
 
 is_muster_deaf() {
@@ -157,7 +166,7 @@ end_watch() {
 
 watch() {
   state='' sign='' last_sign='' invocation='' parked='' gate_job='' silent=0 unable='' crashes=0
-  listens='' is_request_old='' pause=1 quiet_looks=0
+  listens='' is_request_old='' unheard=0 pause=1 quiet_looks=0
   # The note tells `muster status` of a fallback even without D-Bus, so an old one must go.
   rm -f "$folder/fallback"
   measure_step

@@ -37,7 +37,7 @@ export interface BootOptions extends NodeOptions {
 }
 
 export interface Boot extends CliNode {
-  readonly ports: Pick<Ports, 'files' | 'systemd'>;
+  readonly ports: Pick<Ports, 'clock' | 'files' | 'systemd'>;
   /** The signs for the fallback, as `3s alive`. */
   readonly signs: readonly string[];
   /** Who runs the next command. Default: muster.service. */
@@ -81,7 +81,7 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
       { name: bootUnit, ...never, initially: 'starting', wants: [waitingTarget] },
       { name: multiUser, initially: 'starting', wants: [gateUnit, ...names], after: [gateUnit, ...waitedFor] },
       ...enabled,
-      ...enabled.map(({ name }) => ({ name: standInOf(name), partOf: [name] })),
+      ...[...enabled, ...units].map(({ name }) => ({ name: standInOf(name), partOf: [name] })),
       ...units,
     ],
     system: {
@@ -110,7 +110,16 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
   await clock.advance(0);
   pid = (await systemd.details(bootUnit)).service?.mainPid ?? 0;
 
-  const ports = { files: one.stores.files, systemd };
+  const reload = systemd.reload.bind(systemd);
+  systemd.reload = () => {
+    for (const path of one.stores.names()) {
+      const unit = /([^/]+)\.d\/70-muster\.conf$/.exec(path)?.[1];
+      if (unit !== undefined) systemd.addDropIn(unit, one.stores.text(path) ?? '');
+    }
+    return reload();
+  };
+
+  const ports = { clock, files: one.stores.files, systemd };
   const booted: Boot = {
     ...one,
     requests: () => one.requests().filter(request => !request.includes('parked-by-muster')),

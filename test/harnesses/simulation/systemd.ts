@@ -18,6 +18,8 @@ export type VirtualRequest = plain.VirtualRequest;
 export interface VirtualSystemd extends plain.VirtualSystemd {
   /** Puts a unit file in place: in force with the next daemonReload(). */
   write(unit: VirtualUnit): void;
+  /** Adds the Wants= and Before= of a drop-in to the file of a unit. */
+  addDropIn(unit: string, text: string): void;
   erase(unit: string): void;
   daemonReload(): void;
   kill(unit: string, death: Death): void;
@@ -89,6 +91,13 @@ export function createVirtualSystemd(clock: VirtualClock, units: readonly Virtua
       daemonReload();
     },
     write: unit => void files.set(unit.name, unit),
+    addDropIn(name, text) {
+      const file = files.get(name);
+      const add = (key: string, units: readonly string[] = []): string[] => [
+        ...new Set([...units, ...(new RegExp(`^${key}=(.*)`, 'm').exec(text)?.[1]?.split(' ') ?? [])]),
+      ];
+      if (file) files.set(name, { ...file, wants: add('Wants', file.wants), before: add('Before', file.before) });
+    },
     erase: name => void files.delete(name),
     daemonReload,
     appear(name) {

@@ -160,6 +160,7 @@ export class FullUnit extends plain.LiveUnit {
       ...details,
       ...{ description, refuseManualStart, requires, requisite, bindsTo, upheldBy, triggeredBy, dropInPaths },
       partOf: file.partOf ?? [],
+      conflicts: file.conflicts ?? [],
       stopWhenUnneeded: file.stopWhenUnneeded ?? false,
       unitFileState: this.unitFileState,
       loadError: this.loadProblem?.message ?? '',

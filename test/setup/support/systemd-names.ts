@@ -42,10 +42,8 @@ export const properties = [
   'InactiveExitTimestampMonotonic',
   'InvocationID',
   'Job',
-  'LoadState',
   'MainPID',
   'Result',
-  'UnitFileState',
 ];
 
 /** Verbs and options. An older systemd refuses a command with an unknown one, so these are all known to 239. */

@@ -1,9 +1,7 @@
 /** What becomes of single units between the end of the boot and the start of the cluster. */
 import { describe, expect } from 'vitest';
-import { standInOf } from '../../../src/gate/stand-ins.ts';
 import { isFull } from '../../harnesses/lab/debian-tree.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
-import { poll } from '../../harnesses/lab/poll.ts';
 import { addUnit } from '../lab/support/site.ts';
 import {
   addSlowUnit,
@@ -50,8 +48,6 @@ describe.runIf(isFull).concurrent.each([
     await start(node);
     for (const unit of ['once.service', 'behind.service']) await expectStartsAfter(node, unit, 'pacemaker.service');
     await untilFallbackHasEnded(node);
-    const standIns = () => node.systemctl('list-units', '--no-legend', standInOf('*'));
-    await poll('no stand-in is left', 30_000, async () => (await standIns()) === '');
     expect(await everStarted(node, follower, escaped, 'part.service')).toEqual([]);
     expect(await node.waitForBoot()).toBe('running');
   });

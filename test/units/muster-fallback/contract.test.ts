@@ -2,28 +2,19 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { spareFinishedOneshots } from '../../../src/gate/finished-oneshots.ts';
-import {
-  isOwed,
-  readParked,
-  writeList,
-  writeParked,
-  type ParkedUnit,
-  type Role,
-} from '../../../src/gate/parked-list.ts';
+import { readParked, writeList, writeParked, type ParkedUnit, type Role } from '../../../src/gate/parked-list.ts';
 import type { Sign } from '../../../src/gate/signs-of-life.ts';
 import { requestedTarget, runFolder, unparkUnit } from '../../../src/gate/units.ts';
 import { writeWaitRecord } from '../../../src/gate/wait-record.ts';
-import { corosync, pacemaker } from '../../../src/cluster/units.ts';
+import { corosync } from '../../../src/cluster/units.ts';
 import type { Operator } from '../../../src/control/operator.ts';
 import { takeLock } from '../../../src/control/take-lock.ts';
 import { createRejoinGuard, guardFolder, type RejoinGuard } from '../../../src/engine/guard.ts';
 import { acquireLock } from '../../../src/host/system.ts';
 import type { Ports } from '../../../src/ports.ts';
-import type { UnitFacts } from '../../../src/systemd/systemd.ts';
 import { boot } from '../../gate/support/boot.ts';
-import { fakeSystemd } from '../../checks/support/fake-systemd.ts';
 import { config } from '../../checks/support/node.ts';
-import type { Machine, Properties, Run } from './support/machine.ts';
+import type { Machine, Run } from './support/machine.ts';
 import { configure, filesOf, portsOf } from './support/muster-side.ts';
 import {
   active,
@@ -209,62 +200,5 @@ describe('the parked list', () => {
       { ...log, wasQueued: true },
       ...daemons.map(unit => ({ ...plain, unit, role: 'own' })),
     ]);
-  });
-
-  const by = 'multi-user.target';
-  /** Each state of a unit as muster sees it, and as systemctl shows it. The cluster is up at 50ms, if at all. */
-  const states: Readonly<Record<string, readonly [Partial<UnitFacts>, Properties]>> = {
-    forgotten: [{}, {}],
-    wanted: [{ wantedBy: [by] }, { WantedBy: by }],
-    required: [{ requiredBy: [by] }, { RequiredBy: by }],
-    bound: [{ boundBy: [by] }, { BoundBy: by }],
-    upheld: [{ upheldBy: [by] }, { UpheldBy: by }],
-    triggered: [{ triggeredBy: [by] }, { TriggeredBy: by }],
-    queued: [{ job: { id: 20, type: 'start' } }, queued],
-    masked: [{ loadState: 'masked' }, { LoadState: 'masked' }],
-    disabled: [{ unitFileState: 'disabled' }, { UnitFileState: 'disabled' }],
-    active: [{ activeState: 'active' }, active],
-    restarting: [{ activeState: 'activating' }, { ActiveState: 'activating' }],
-    finished: [
-      { wantedBy: [by], inactiveExitAt: 9 },
-      { WantedBy: by, InactiveExitTimestampMonotonic: 9000 },
-    ],
-    skippedEarly: [
-      { wantedBy: [by], conditionAt: 49 },
-      { WantedBy: by, ConditionTimestampMonotonic: 49_000 },
-    ],
-    skippedLate: [
-      { wantedBy: [by], conditionAt: 51 },
-      { WantedBy: by, ConditionTimestampMonotonic: 51_000 },
-    ],
-    failedEarly: [
-      { activeState: 'failed', conditionAt: 49 },
-      { ActiveState: 'failed', ConditionTimestampMonotonic: 49_000 },
-    ],
-    failedLate: [
-      { activeState: 'failed', conditionAt: 50 },
-      { ActiveState: 'failed', ConditionTimestampMonotonic: 50_000 },
-    ],
-  };
-
-  test.each([
-    ['runs', 50],
-    ['starts', undefined],
-  ])('isOwed and is_owed agree while the cluster %s', async (_, upAt) => {
-    const node = idleNode();
-    if (upAt === undefined) node.set(pacemaker, queued);
-    else clusterRuns(node);
-    const usual = await fakeSystemd({ 'a.service': { unitFileState: 'enabled' } }).unit('a.service');
-    const rows = Object.entries(states).flatMap(([name, [facts, shown]]) =>
-      flags.map(set => {
-        const unit = `${name}${set.wasEnabled ? '-enabled' : ''}${set.wasQueued ? '-queued' : ''}.service`;
-        node.set(unit, shown);
-        return { unit, role: 'needs' as const, isLate: false, ...set, facts: { ...usual, ...facts } };
-      }),
-    );
-    await writeParked(rows, portsOf(node));
-    const owed = rows.filter(row => isOwed(row, row.facts, upAt)).map(({ unit }) => unit);
-    expect(owed).toContain('wanted-enabled-queued.service');
-    expect(node.run('unpark').started).toEqual(owed);
   });
 });

@@ -2,7 +2,15 @@
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { standInOf } from '../../../src/gate/stand-ins.ts';
-import { bootTarget, fallbackUnit, gateUnit, isOfMuster, noOrderNote, waitingTarget } from '../../../src/gate/units.ts';
+import {
+  bootTarget,
+  fallbackUnit,
+  gateUnit,
+  isOfMuster,
+  noOrderNote,
+  requestedTarget,
+  waitingTarget,
+} from '../../../src/gate/units.ts';
 import { corosync, pacemaker, qdevice } from '../../../src/cluster/units.ts';
 import type { Machine, Properties } from './support/machine.ts';
 import {
@@ -12,6 +20,7 @@ import {
   inactive,
   listPath,
   queued,
+  sysinitId,
   unparkMark,
   waitingNode,
 } from './support/scenes.ts';
@@ -27,6 +36,13 @@ test.each<[string, (node: Machine) => void]>([
   ],
   ['the node votes already', node => node.set(corosync, active)],
   ['the remote node runs already', node => node.set('pacemaker_remote.service', active)],
+  [
+    'somebody has requested the waiting cluster',
+    node => {
+      node.write(`/run/muster/boot-waits.${sysinitId}`, '7 3000\n');
+      node.set(requestedTarget, active);
+    },
+  ],
   ['the gate has no job', node => node.set(gateUnit, inactive)],
 ])('the jobs stay if %s', (_, prepare) => {
   const node = waitingNode();
@@ -46,7 +62,7 @@ test.each<[string, (node: Machine) => void]>([
 ])('the daemons are parked if %s', (_, prepare) => {
   const node = waitingNode();
   prepare(node);
-  expect(node.run('gate-ended').orders).toContain(`stop --no-block -- ${corosync}`);
+  expect(node.run('gate-ended').orders).toContain(`stop --no-block -- ${corosync} ${pacemaker}`);
   expect(node.lines(listPath)).toEqual(daemonLines);
 });
 
@@ -54,10 +70,10 @@ test('listed jobs go last first and before the daemons, except those that run or
   const node = waitingNode(`${escapedMount} needs`, 'b.service follows', 'c.service wants', 'web.service beyond');
   node.set('c.service', { JobState: 'running' });
   expect(node.run('gate-ended').orders).toEqual([
-    `start ${standInOf(escapedMount)}`,
-    `start ${standInOf('b.service')}`,
+    `start --job-mode=ignore-dependencies ${standInOf(escapedMount)}`,
+    `start --job-mode=ignore-dependencies ${standInOf('b.service')}`,
     `stop --no-block --job-mode=ignore-dependencies -- b.service ${escapedMount}`,
-    `stop --no-block -- ${corosync}`,
+    `stop --no-block -- ${corosync} ${pacemaker}`,
     `start --job-mode=ignore-dependencies ${waitingTarget}`,
   ]);
   expect(node.lines(listPath)).toEqual([
@@ -103,9 +119,9 @@ test('only the exact names of muster and sbd stay off the list', () => {
 test('a running service behind the gate is not stopped', () => {
   const node = waitingNode();
   node.set('agent.service', { ...active, ...queued });
-  node.set(gateUnit, { Before: `agent.service ${corosync}` });
+  node.set(gateUnit, { Before: `agent.service ${corosync} ${pacemaker}` });
   expect(node.run('gate-ended').orders).toEqual([
-    `stop --no-block -- ${corosync}`,
+    `stop --no-block -- ${corosync} ${pacemaker}`,
     `start --job-mode=ignore-dependencies ${waitingTarget}`,
   ]);
 });
@@ -122,5 +138,8 @@ test.each<[string, Properties]>([
 ])('an order to stop that %s stays in force', (_, target) => {
   const node = waitingNode();
   node.set(waitingTarget, target);
-  expect([node.run('gate-ended').orders, node.has(noOrderNote)]).toEqual([[`stop --no-block -- ${corosync}`], false]);
+  expect([node.run('gate-ended').orders, node.has(noOrderNote)]).toEqual([
+    [`stop --no-block -- ${corosync} ${pacemaker}`],
+    false,
+  ]);
 });

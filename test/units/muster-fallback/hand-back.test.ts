@@ -54,11 +54,9 @@ test('a waiting boot is parked before the gate opens', () => {
 test('each daemon wants a unit in /run that runs a copy of the script', () => {
   const node = parkedNode('app.service needs');
   handBack(node);
-  for (const daemon of clusterDaemons) {
-    expect(node.read(`${runtimeUnits}/${daemon}.wants/${unparkUnit}`)).toContain(
-      `ExecStart=/bin/sh ${node.root}${copy} unpark\n`,
-    );
-  }
+  for (const daemon of clusterDaemons)
+    expect(node.read(`${runtimeUnits}/${daemon}.d/80-muster.conf`)).toBe(`[Unit]\nWants=${unparkUnit}\n`);
+  expect(node.read(`${runtimeUnits}/${unparkUnit}`)).toContain(`ExecStart=/bin/sh ${node.root}${copy} unpark\n`);
   expect(units.filter(unit => node.has(`${runtimeUnits}/${unit}`))).toEqual(units);
 });
 
@@ -78,7 +76,7 @@ test.each<[string, string[]]>([
   expect(startCopy(node, unparkUnit)?.started).toEqual(['app.service']);
   clusterRuns(node);
   const orders = startCopy(node, catchUpUnit)?.orders;
-  expect([leftInRun(node), orders]).toEqual([[], ['daemon-reload']]);
+  expect([leftInRun(node), orders]).toEqual([[], ['stop --no-block parked-by-muster@*.target', 'daemon-reload']]);
 });
 
 test.each<[string, (node: Machine) => void]>([

@@ -75,13 +75,31 @@ describe('unpark', () => {
     expect(node.lines(listPath)).toContain('a.service needs queued');
   });
 
-  test('leaves down what somebody has stopped while it was parked, with its parts, and ends the stand-ins', () => {
+  test('leaves a stopped unit of a list of 0.4.0 down, with its parts', () => {
     const [part, target, other] = ['db.service', 'site.target', 'other.service'];
     const node = requestedNode(...[part, target, other].map(unit => `${unit} follows enabled watched`));
     for (const unit of [part, other]) node.set(standInOf(unit), { ActiveState: 'active' });
     node.set(target, { ConsistsOf: part });
-    const { started, orders } = node.run('unpark');
-    expect([started, orders.at(-1)]).toEqual([[other], `stop --no-block ${standInOf('*')}`]);
+    expect(node.run('unpark').started).toEqual([other]);
+  });
+
+  test('leaves a stopped unit on the list for a running muster', () => {
+    const node = requestedNode('a.service needs watched');
+    musterRuns(node);
+    node.run('unpark');
+    expect(node.lines(listPath)).toContain('a.service needs watched');
+  });
+
+  test('calls systemctl as often for 150 units as for one, because corosync waits', () => {
+    const callsFor = (length: number): number => {
+      const units = Array.from({ length }, (_, index) => `app${index}.service`);
+      const node = requestedNode(...units.map(unit => `${unit} needs enabled watched`));
+      for (const unit of units) node.set(standInOf(unit), { ActiveState: 'active' });
+      const { started, calls } = node.run('unpark');
+      expect(started).toEqual(units);
+      return calls.length;
+    };
+    expect(callsFor(150)).toBe(callsFor(1));
   });
 
   test('serves a remote node', () => {
@@ -143,6 +161,15 @@ describe('catch-up', () => {
     node.at(2, () => clusterRuns(node));
     node.at(6, () => node.set(escapedMount, { Job: '' }));
     expect(node.run('catch-up')).toMatchObject({ at: 6, started: ['web.service'] });
+  });
+
+  test('keeps the marks until the job of a finished oneshot has ended', () => {
+    const node = startingNode();
+    clusterRuns(node);
+    musterRuns(node);
+    node.set('route.service', queued);
+    expect(node.run('catch-up', { seconds: 3 }).status).toBe('still runs');
+    expect(node.has(`${marks}/route.service`)).toBe(true);
   });
 
   test('keeps its lists for the next start if pacemaker fails', () => {

@@ -63,6 +63,22 @@ describe('before muster has begun to wait', () => {
     expect(openedAt(requestAt(node, 12))).toBe(13);
   });
 
+  test.each([
+    { muster: 'gives no sign', signsUntil: 0, isBootBusy: false, holds: '', opened: 16 },
+    { muster: 'gives signs, but does nothing', signsUntil: 30, isBootBusy: false, holds: '', opened: 16 },
+    { muster: 'gives no sign in a slow boot', signsUntil: 0, isBootBusy: true, holds: '', opened: 25 },
+    { muster: 'waits for a slow job', signsUntil: 30, isBootBusy: true, holds: '', opened: undefined },
+    { muster: 'hangs on a held node', signsUntil: 0, isBootBusy: false, holds: 'always', opened: undefined },
+  ])('an early request passes in second $opened if muster $muster', ({ signsUntil, isBootBusy, holds, opened }) => {
+    const node = waitingNode();
+    musterLives(node, signsUntil);
+    node.environment['MUSTER_HOLDS'] = holds;
+    for (const unit of ['muster.service', ...(isBootBusy ? ['slow.service'] : [])])
+      node.set(unit, { Job: '9', JobState: 'running' });
+    node.at(2, () => node.set(requestedTarget, active));
+    expect(openedAt(node.run('watch', { seconds: 26 }))).toBe(opened);
+  });
+
   test('a request does not release a held node', () => {
     const node = waitingNode();
     node.environment['MUSTER_HOLDS'] = 'always';

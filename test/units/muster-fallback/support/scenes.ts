@@ -18,7 +18,11 @@ export const escapedMount = 'srv-my\\x2ddata.mount';
 export const active: Properties = { ActiveState: 'active', Job: '' };
 export const inactive: Properties = { ActiveState: 'inactive', Job: '' };
 export const queued: Properties = { Job: '20' };
-export const ended: Properties = { InactiveEnterTimestampMonotonic: 5, StateChangeTimestampMonotonic: 5 };
+export const ended: Properties = {
+  Type: 'oneshot',
+  InactiveEnterTimestampMonotonic: 5,
+  StateChangeTimestampMonotonic: 5,
+};
 export const opening = `stop --no-block --job-mode=ignore-dependencies ${bootTarget} ${gateUnit}`;
 
 export function list(node: Machine, lines: readonly string[]): void {

@@ -16,8 +16,9 @@ _change() { # UNIT ASSIGNMENTS
 
 _show() { # UNIT
   _load "$1"
-  while [ -n "$_names" ]; do
-    _name=${_names%%,*} _names=${_names#*,}
+  _left=$_names
+  while [ -n "$_left" ]; do
+    _name=${_left%%,*} _left=${_left#*,}
     eval "_value=\${$_name-unknown}"
     [ "$_value" != unknown ] || _unknown "the property $_name"
     case $_options in *--value*) printf '%s\n' "$_value" ;; *) printf '%s=%s\n' "$_name" "$_value" ;; esac
@@ -63,7 +64,12 @@ systemctl() {
   case $_verb in
     list-jobs) _list_jobs ;;
     is-system-running) if [ -e "$_state/node-shuts-down" ]; then echo stopping; else echo starting; fi ;;
-    show) _show "${_units# }" ;;
+    show)
+      for _unit in $_units; do
+        _show "$_unit"
+        [ "$_units" = " $_unit" ] || echo
+      done
+      ;;
     cat) cat "$MUSTER_FALLBACK_ROOT/etc/systemd/system/${_units# }" 2>/dev/null ;;
     start | stop) for _unit in $_units; do "_$_verb" "$_unit"; done ;;
     is-active)

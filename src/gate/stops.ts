@@ -1,0 +1,105 @@
+/**
+ * Finds the waiting units that somebody has stopped, directly or through another unit. units/muster-fallback/stops.sh
+ * has the same rules.
+ */
+import type { Ports } from '../ports.ts';
+import { isUp, startIsQueued, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
+import { askOnce, reach } from './behind-the-gate.ts';
+import type { ParkedUnit } from './parked-list.ts';
+import {
+  findSourceTargets,
+  pulledInBy,
+  readWatched,
+  standInOf,
+  startStandIn,
+  stopSourcesOf,
+  withEndedStandIn,
+} from './stand-ins.ts';
+import { waitingTarget } from './units.ts';
+
+type StopPorts = Pick<Ports, 'files' | 'systemd'>;
+
+export interface Stops {
+  /** The listed units that stay down. */
+  readonly stopped: ReadonlySet<string>;
+  /** The listed units whose ordinary start would also start a stopped unit. */
+  readonly pulling: ReadonlySet<string>;
+}
+
+export function isUpOrStarting(unit: UnitState): boolean {
+  if (unit.job !== undefined) return startIsQueued(unit);
+  return isUp(unit) || unit.activeState === 'activating';
+}
+
+export async function findStops(listed: readonly ParkedUnit[], ports: StopPorts): Promise<Stops> {
+  const stops = { stopped: new Set<string>(), pulling: new Set<string>() };
+  const origins = await findOrigins(listed, ports);
+  if (origins.length === 0) return stops;
+
+  const factsOf = askOnce(ports.systemd);
+  const leadsToOrigin = async (units: readonly string[]): Promise<boolean> => {
+    const sources = await reach(units, factsOf, unit => (isUpOrStarting(unit) ? [] : stopSourcesOf(unit)));
+    return origins.some(origin => sources.has(origin));
+  };
+  for (const { unit } of listed.filter(({ role }) => role !== 'own')) {
+    if (await leadsToOrigin([unit])) stops.stopped.add(unit);
+    else if (await leadsToOrigin([...(await reach([unit], factsOf, pulledInBy))])) stops.pulling.add(unit);
+  }
+  return stops;
+}
+
+/** Returns the watched units that are down after a stop, or whose start would stop a unit that conflicts with them. */
+async function findOrigins(listed: readonly ParkedUnit[], ports: StopPorts): Promise<string[]> {
+  const { systemd } = ports;
+  const own = listed.filter(({ role }) => role === 'own').map(({ unit }) => unit);
+  const watched = (await readWatched(listed, ports)).filter(unit => !own.includes(unit));
+  const down = (await systemd.list(watched)).filter(unit => !isUpOrStarting(unit)).map(({ name }) => name);
+
+  const facts = await Promise.all(down.map(unit => systemd.unit(unit)));
+  const rivalsOf = ({ conflicts, conflictedBy }: UnitFacts): string[] => [...conflicts, ...conflictedBy];
+  const running = (await systemd.list([...new Set(facts.flatMap(rivalsOf))])).filter(isUpOrStarting);
+  const displaced = facts.filter(unit => running.some(({ name }) => rivalsOf(unit).includes(name)));
+  return [...(await withEndedStandIn(down, systemd)), ...displaced.map(({ name }) => name)];
+}
+
+/**
+ * Returns new lines for the units that have lost their job to a stop, and so are parked now. If that stop was meant for
+ * the cluster or a dependency, the stand-in starts again. `hasStoppedStack` says that muster has stopped the cluster.
+ */
+export async function parkStoppedJobs(
+  listed: readonly ParkedUnit[],
+  ports: StopPorts,
+  { hasStoppedStack = false } = {},
+): Promise<ParkedUnit[]> {
+  const queued = listed.filter(({ isWatched, wasQueued }) => isWatched && wasQueued).map(({ unit }) => unit);
+  const reached = await withEndedStandIn(queued, ports.systemd);
+  if (reached.length === 0) return [];
+
+  const factsOf = askOnce(ports.systemd);
+  const watched = await readWatched(listed, ports);
+  const lines: ParkedUnit[] = [];
+  const passedOn: string[] = [];
+  for (const line of listed.filter(({ unit }) => reached.includes(unit))) {
+    const targets = await findSourceTargets(line.unit, watched, factsOf);
+    const stopsWithCluster = targets.includes(waitingTarget);
+    const isRolledBack = hasStoppedStack && stopsWithCluster;
+    const facts = await factsOf(line.unit);
+    if (isUpOrStarting(facts) || (facts.inactiveExitAt > 0 && !isRolledBack)) continue;
+
+    const standIn = await factsOf(standInOf(line.unit));
+    const sources = await Promise.all(targets.map(factsOf));
+    if (isRolledBack || sources.some(source => wasDownAtStop(source, standIn))) passedOn.push(line.unit);
+    // A part of the cluster must not start without it, as other parked units may.
+    const role = stopsWithCluster && line.role !== 'beyond' ? 'needs' : line.role;
+    lines.push({ ...line, role, wasQueued: false });
+  }
+  await Promise.all(passedOn.map(unit => startStandIn(unit, ports.systemd)));
+  return lines;
+}
+
+function wasDownAtStop(source: UnitFacts, { activeExitAt: stoppedAt }: UnitFacts): boolean {
+  // systemd forgets the times of a stand-in that its unit does not want yet.
+  if (stoppedAt === 0) return !isUp(source) || source.activeExitAt > 0;
+  if (source.activeExitAt > stoppedAt) return false;
+  return !isUp(source) || stoppedAt <= source.activeEnterAt;
+}

@@ -1,0 +1,147 @@
+/** muster and its fallback both decide which waiting units start with the cluster. Each case here runs on both. */
+import { describe, expect, test } from 'vitest';
+import { startOwed } from '../../../src/gate/owed.ts';
+import { mergeLists, readParked } from '../../../src/gate/parked-list.ts';
+import { standInOf } from '../../../src/gate/stand-ins.ts';
+import { parkStoppedJobs } from '../../../src/gate/stops.ts';
+import { waitingTarget } from '../../../src/gate/units.ts';
+import { corosync, pacemaker } from '../../../src/cluster/units.ts';
+import { systemdOf, showUnits, type Facts, type Units } from './support/both-sides.ts';
+import type { Machine } from './support/machine.ts';
+import { filesOf } from './support/muster-side.ts';
+import { parkedNode, sysinitId } from './support/scenes.ts';
+import type { Ports } from '../../../src/ports.ts';
+
+const [app, db, disk] = ['my\\x2dapp.service', 'db.service', 'srv.mount'];
+const up: Facts = { activeState: 'active', activeEnterAt: 1 };
+const wanted: Facts = { wantedBy: ['multi-user.target'] };
+const job: Facts = { job: { id: 20, type: 'start' } };
+const ended: Facts = { conditionAt: 5, inactiveExitAt: 5, inactiveEnterAt: 9, stateChangeAt: 9 };
+const failedAt = (conditionAt: number): Facts => ({ ...ended, activeState: 'failed', conditionAt });
+const stopOf = (unit: string, activeExitAt = 20): Units => ({ [standInOf(unit)]: { activeExitAt } });
+const downBetween = (activeExitAt: number, activeEnterAt: number): Facts => ({ ...up, activeExitAt, activeEnterAt });
+const needsDb: Facts = { ...wanted, requires: [db] };
+const needsCluster: Facts = { ...wanted, requires: [pacemaker] };
+
+/** corosync is up at 40ms, and pacemaker at 50ms. Nobody has stopped anything. */
+const usual: Units = {
+  [corosync]: { ...up, activeEnterAt: 40 },
+  [pacemaker]: { ...up, activeEnterAt: 50 },
+  [waitingTarget]: up,
+  ...Object.fromEntries([app, db, disk].map(unit => [standInOf(unit), up])),
+  [db]: {},
+  [disk]: {},
+};
+
+type Outcome = 'starts' | 'starts alone' | 'stays down';
+type Case = readonly [title: string, outcome: Outcome, app: Facts, others?: Units];
+
+const parked: readonly Case[] = [
+  ['is untouched', 'starts', {}],
+  ['has a job', 'stays down', job],
+  ['is masked', 'stays down', { loadState: 'masked' }],
+  ['is disabled', 'stays down', { unitFileState: 'disabled' }],
+  ['runs', 'stays down', up],
+  ['restarts', 'stays down', { activeState: 'activating' }],
+  ['is a oneshot that somebody has run', 'stays down', { ...ended, isOneshot: true }],
+  ['has stopped with its daemon', 'starts', { ...ended, activeEnterAt: 6, isOneshot: true }],
+  ['was stopped', 'stays down', {}, stopOf(app)],
+  ...(['requires', 'bindsTo', 'requisite', 'partOf'] as const).map((key): Case => [
+    `has ${key} on a stopped unit`,
+    'stays down',
+    { [key]: [db] },
+    stopOf(db),
+  ]),
+  ['requires a unit that its stop has left failed', 'stays down', needsDb, { ...stopOf(db), [db]: failedAt(5) }],
+  ['requires a unit that still stops', 'stays down', needsDb, { ...stopOf(db), [db]: { activeState: 'deactivating' } }],
+  ['requires a unit that has crashed', 'starts', needsDb, { [db]: failedAt(5) }],
+  ['requires a unit that runs again', 'starts', needsDb, { ...stopOf(db), [db]: up }],
+  ['requires a stopped unit through another', 'stays down', needsDb, { ...stopOf(disk), [db]: { requires: [disk] } }],
+  ['wants a stopped unit', 'starts alone', { wants: [db], requires: [pacemaker] }, stopOf(db)],
+  ['wants a stopped unit, and lacks a requirement', 'stays down', { wants: [db], requires: [disk] }, stopOf(db)],
+  ['conflicts with a running unit', 'stays down', { conflicts: [db] }, { [db]: up }],
+  ['conflicts with an inactive unit', 'starts', { conflicts: [db] }],
+  ['requires a unit that a running one conflicts with', 'stays down', needsDb, { [disk]: { ...up, conflicts: [db] } }],
+];
+
+const queued: readonly Case[] = [
+  ['may have been forgotten', 'stays down', {}],
+  ...(['wantedBy', 'requiredBy', 'boundBy', 'upheldBy', 'triggeredBy'] as const).map((key): Case => [
+    `has lost its job, and is ${key} another`,
+    'starts',
+    { [key]: ['other.target'] },
+  ]),
+  ['has finished', 'stays down', { ...wanted, ...ended }],
+  ['was skipped without the cluster', 'starts', { ...wanted, conditionAt: 49 }],
+  ['was skipped with the cluster', 'stays down', { ...wanted, conditionAt: 51 }],
+  ['has failed without the cluster', 'starts', failedAt(49)],
+  ['has failed with the cluster', 'stays down', failedAt(50)],
+  ['has failed with the corosync that it follows', 'stays down', { ...failedAt(45), after: [corosync] }],
+  ['has failed between the daemons that it follows', 'starts', { ...failedAt(45), after: [corosync, pacemaker] }],
+  ['has failed while pacemaker is queued', 'starts', failedAt(55), { [pacemaker]: job }],
+  ['has failed and was reset', 'starts', { ...ended, stateChangeAt: 12 }],
+  ['has failed and was stopped', 'stays down', failedAt(5), stopOf(app)],
+  ['was stopped', 'stays down', needsCluster, stopOf(app)],
+  ['was stopped with the cluster', 'starts', needsCluster, { ...stopOf(app), [waitingTarget]: { activeExitAt: 19 } }],
+  [
+    'was stopped with the cluster at an unknown time',
+    'starts',
+    needsCluster,
+    { ...stopOf(app, 0), [waitingTarget]: {} },
+  ],
+  [
+    'was stopped before the cluster',
+    'stays down',
+    needsCluster,
+    { ...stopOf(app), [waitingTarget]: { activeExitAt: 21 } },
+  ],
+  ['was stopped in a later wait', 'stays down', needsCluster, { ...stopOf(app), [waitingTarget]: downBetween(10, 15) }],
+  ['was stopped beside the cluster', 'stays down', wanted, { ...stopOf(app), [waitingTarget]: { activeExitAt: 19 } }],
+  ['was stopped with its requirement', 'stays down', needsDb, { ...stopOf(app), ...stopOf(db, 19) }],
+  [
+    'was stopped with a unit that runs again',
+    'starts',
+    needsDb,
+    { ...stopOf(app), [standInOf(db)]: downBetween(19, 30) },
+  ],
+  ['was stopped before that unit', 'stays down', needsDb, { ...stopOf(app), [standInOf(db)]: downBetween(21, 30) }],
+];
+
+function nodeWith(words: string): Machine {
+  const node = parkedNode(`${app} ${words}`);
+  node.write(`/run/muster/watched.${sysinitId}`, `${db}\n${disk}\n`);
+  return node;
+}
+
+function decideInShell(node: Machine, units: Units): Outcome {
+  showUnits(node, units);
+  const order = node.run('unpark').orders.find(text => text.startsWith('start') && text.endsWith(` ${app}`));
+  if (order === undefined) return 'stays down';
+  return order.includes('ignore-requirements') ? 'starts alone' : 'starts';
+}
+
+async function decideInMuster(node: Machine, units: Units): Promise<Outcome> {
+  let outcome: Outcome = 'stays down';
+  const systemd = {
+    ...systemdOf(units),
+    start: () => (outcome = 'starts'),
+    startAlone: () => (outcome = 'starts alone'),
+  };
+  const ports = { files: filesOf(node), systemd } as unknown as Ports;
+  const saved = await readParked(ports);
+  const listed = mergeLists(await parkStoppedJobs(saved, ports), saved);
+  await startOwed(listed, listed, ports, new AbortController().signal);
+  return outcome;
+}
+
+describe.each([
+  { kind: 'a parked unit', words: 'follows enabled watched', cases: parked },
+  { kind: 'a unit with a job of the boot', words: 'follows enabled watched queued', cases: queued },
+])('$kind', ({ words, cases }) => {
+  test.for(cases)('that %s: %s', async ([, outcome, facts, others]) => {
+    const units = { ...usual, [app]: facts, ...others };
+    const node = nodeWith(words);
+    expect(await decideInMuster(node, units), 'muster').toBe(outcome);
+    expect(decideInShell(node, units), 'the fallback').toBe(outcome);
+  });
+});

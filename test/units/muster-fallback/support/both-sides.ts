@@ -1,0 +1,57 @@
+/** Shows one description of units to muster as D-Bus would, and to the script as systemctl would. */
+import type { Systemd, UnitDetails, UnitFacts } from '../../../../src/systemd/systemd.ts';
+import { fakeSystemd } from '../../../checks/support/fake-systemd.ts';
+import type { Machine } from './machine.ts';
+import { sysinitId } from './scenes.ts';
+
+export type Facts = Partial<UnitFacts> & { readonly isOneshot?: true };
+export type Units = Readonly<Record<string, Facts>>;
+
+const inverses = {
+  requires: 'requiredBy',
+  bindsTo: 'boundBy',
+  requisite: 'requisiteOf',
+  partOf: 'consistsOf',
+  wants: 'wantedBy',
+  conflicts: 'conflictedBy',
+} as const;
+
+function withInverses(name: string, units: Units): Facts {
+  const naming = (key: string): string[] =>
+    Object.keys(units).filter(other => units[other]?.[key as keyof typeof inverses]?.includes(name));
+  const found = Object.fromEntries(Object.entries(inverses).map(([key, inverse]) => [inverse, naming(key)]));
+  return { activeState: 'inactive', unitFileState: 'enabled', ...found, ...units[name] };
+}
+
+export function showUnits(node: Machine, units: Units): void {
+  for (const name of Object.keys(units)) {
+    const { job, isOneshot, ...facts } = withInverses(name, units);
+    node.set(name, { Job: `${job?.id ?? ''}`, Type: isOneshot ? 'oneshot' : 'simple' });
+    for (const [key, value] of Object.entries(facts)) {
+      const property = key.replace(/^./, letter => letter.toUpperCase()).replace(/At$/, 'TimestampMonotonic');
+      node.set(name, { [property]: [value as string].flat().join(' ') });
+    }
+  }
+}
+
+export function systemdOf(given: Units): Partial<Systemd> {
+  const units: Record<string, Facts> = { ...given, 'sysinit.target': { invocationId: sysinitId } };
+  const details = async (name: string): Promise<UnitDetails> => ({
+    ...(await fakeSystemd({ [name]: {} }).details(name)),
+    ...withInverses(name, units),
+  });
+  return {
+    details,
+    unit: details,
+    list: names => Promise.all(names.map(details)),
+    async settings(name) {
+      const { service } = await details(name);
+      return service && { ...service, type: units[name]?.isOneshot ? 'oneshot' : 'simple' };
+    },
+    resetFailed: () => Promise.resolve(),
+    startAtOnce(name) {
+      units[name] = { ...units[name], activeState: 'active' };
+      return Promise.resolve(undefined);
+    },
+  };
+}

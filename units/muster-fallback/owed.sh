@@ -1,0 +1,101 @@
+# Decides which waiting units still have to start, and requests them. src/gate/owed.ts has the same rules.
+
+# Prints the units that are parked, have lost their job, or have failed without the cluster. Fails if systemd is silent.
+find_owed() { # LINES
+  described=$(show_each "$fact_names" "$(printf '%s\n' "$1" | sed 's/ .*//')") || return
+  printf '%s\n' "$1" | {
+    # A here-document would need a writable /tmp in bash, so the arguments hold the facts, one line each.
+    blanks=$IFS IFS=$newline
+    # shellcheck disable=SC2086
+    set -- $described
+    IFS=$blanks
+    while read -r unit words; do
+      read_facts "$1" && shift
+      if is_owed "$unit" "$words"; then printf '%s\n' "$unit"; fi
+    done
+  }
+}
+
+# This and the next functions judge the unit of the last `read_facts`.
+is_owed() { # UNIT WORDS
+  [ -z "$job_id" ] && [ "$load_state" != masked ] || return 1
+  if has_word "$2" enabled && [ "$file_state" = disabled ]; then return 1; fi
+  if has_failed; then
+    ! has_tried_with_cluster "$@"
+    return
+  fi
+  [ "$active_state" = inactive ] || return 1
+  if ! has_word "$2" queued; then
+    ! is_finished_oneshot
+    return
+  fi
+  [ "$inactive_exit" = 0 ] || return 1
+  # systemd forgets that a unit has run if no other unit pulls it in.
+  [ -n "$(property "$1" WantedBy,RequiredBy,BoundBy,UpheldBy,TriggeredBy)" ] && ! has_tried_with_cluster "$@"
+}
+
+# `systemctl reset-failed` makes a failed unit inactive, but by a later change of state.
+has_failed() {
+  [ "$active_state" != failed ] || return 0
+  [ "$active_state" = inactive ] && [ "$inactive_enter" != 0 ] && [ "$state_change" -gt "$inactive_enter" ]
+}
+
+is_finished_oneshot() {
+  [ "$service_type" = oneshot ] && [ "$active_state" = inactive ] || return 1
+  [ "$inactive_enter" != 0 ] && [ "$active_enter" = 0 ] && ! has_failed
+}
+
+has_tried_with_cluster() { # UNIT WORDS
+  [ "$condition_at" != 0 ] || return 1
+  for awaited in $(awaited_daemons "$@"); do
+    if is_active "$awaited" && [ "$condition_at" -ge "$(property "$awaited" ActiveEnterTimestampMonotonic)" ]; then return 0; fi
+  done
+  return 1
+}
+
+# A failed pacemaker is ordered after corosync too, but it must get its start, or corosync would vote alone.
+awaited_daemons() { # UNIT WORDS
+  after=$(property "$1" After)
+  if has_word "$2" own || has_word "$daemons" "$1" || has_word "$after" pacemaker.service; then after=; fi
+  if has_word "$after" corosync.service; then echo corosync.service; else echo "$cluster"; fi
+}
+
+# Requests those units of the list whose words match, in their order. Sets `stopped`.
+start_owed() { # PATTERN
+  stopped=
+  due=$(grep -sE " ($1)\$" "$parked") || return 0
+  find_stops
+  # This comes last, so that a silent systemd is not taken for one that knows of no stop.
+  units=$(find_owed "$due") || return
+  units=$(without "$stopped" "$units")
+  [ -n "$units" ] || return 0
+  printf 'requesting the parked units: %s\n' "$units"
+  # A unit that has failed again and again would be refused for its start limit.
+  # shellcheck disable=SC2086
+  systemctl reset-failed -- $units 2>/dev/null
+  while_oneshots_are_skipped start_units "$units"
+}
+
+start_units() { # UNITS
+  if [ "$(without "$pulling" "$1")" = "$1" ]; then
+    # shellcheck disable=SC2086
+    systemctl start --no-block --job-mode=fail -- $1
+    return
+  fi
+  refused=0
+  for unit in $1; do
+    if ! has_word "$pulling" "$unit"; then
+      systemctl start --no-block --job-mode=fail -- "$unit" || refused=1
+    elif has_requirements "$unit"; then
+      systemctl start --no-block --job-mode=ignore-requirements -- "$unit" || refused=1
+    fi
+  done
+  return "$refused"
+}
+
+has_requirements() { # UNIT
+  for required in $(those_down "$(units_in "$1" Requires,BindsTo,Requisite | grep -v '\.slice$')"); do
+    read_facts "$(show_each "$fact_names" "$required")"
+    is_finished_oneshot || return 1
+  done
+}

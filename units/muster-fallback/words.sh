@@ -1,0 +1,17 @@
+# Treats texts as sets of words.
+
+newline='
+'
+
+has_word() { # TEXT WORD
+  case " $1 " in *[[:space:]]"$2"[[:space:]]*) ;; *) return 1 ;; esac
+}
+
+# Prints the other words in one line, each of them once.
+without() { # UNWANTED WORDS
+  kept=
+  for each in $2; do
+    has_word "$1 $kept" "$each" || kept="$kept $each"
+  done
+  printf '%s\n' "${kept# }"
+}
