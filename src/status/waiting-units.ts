@@ -31,6 +31,8 @@ type WaitingPorts = Pick<Ports, 'files' | 'systemd'>;
 export const nothingWaits: WaitingView = { waiting: [], stopped: [], leftDown: [] };
 /** A unit that has stayed active this long has come up. Its later failure has nothing to do with the wait. */
 const provenAfter: Milliseconds = 60_000;
+/** systemd keeps only the times of the last start. One that is later than this says nothing about the first. */
+const startsWithin: Milliseconds = 600_000;
 
 export async function inspectWaitingUnits(ports: WaitingPorts): Promise<WaitingView> {
   // Most boots leave no list, and then systemd is not asked.
@@ -73,15 +75,19 @@ async function findNeverUp(lines: readonly ParkedUnit[], systemd: Systemd): Prom
   const down = lines.filter((_, place) => isInactive(states[place]) && states[place]?.job === undefined);
   const found = down.map(async (line): Promise<string[]> => {
     const facts = await systemd.unit(line.unit);
-    return facts.loadState !== 'loaded' || isSwitchedOff(line, facts) || hasComeUp(facts) ? [] : [line.unit];
+    if (facts.loadState !== 'loaded' || isSwitchedOff(line, facts)) return [];
+    return (await mayHaveComeUp(facts, systemd)) ? [] : [line.unit];
   });
   return (await Promise.all(found)).flat();
 }
 
 /** A unit that has ended well, or that its own condition has skipped, counts too. */
-function hasComeUp(facts: UnitFacts): boolean {
-  if (hasFailed(facts)) return facts.activeExitAt - facts.activeEnterAt >= provenAfter;
-  return facts.conditionAt > 0 || facts.inactiveExitAt > 0;
+async function mayHaveComeUp(facts: UnitFacts, systemd: Systemd): Promise<boolean> {
+  if (!hasFailed(facts)) return facts.conditionAt > 0 || facts.inactiveExitAt > 0;
+  if (facts.activeEnterAt === 0 && facts.triggeredBy.length === 0) return false;
+  if (facts.activeExitAt - facts.activeEnterAt >= provenAfter) return true;
+  const daemons = await Promise.all(clusterDaemons.map(daemon => systemd.unit(daemon)));
+  return daemons.every(({ activeEnterAt }) => facts.inactiveExitAt > activeEnterAt + startsWithin);
 }
 
 export function warnOfLeftDown(units: readonly string[]): Obstacle[] {

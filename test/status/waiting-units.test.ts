@@ -1,5 +1,6 @@
-import { expect, test } from 'vitest';
-import { afterBoot, lateBy, needs } from '../gate/support/boot.ts';
+import { describe, expect, test } from 'vitest';
+import { afterBoot, failsAtFirst, follows, lateBy, needs, type Boot } from '../gate/support/boot.ts';
+import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 
 const [first, last] = [needs.name, afterBoot.name];
 
@@ -27,4 +28,43 @@ test.each([
 
   await run.end();
   expect((await one.run('status')).out).not.toContain('units:');
+});
+
+describe('once the cluster runs', () => {
+  const check = async (node: Boot): Promise<string> => (await node.run('status', '--check')).out;
+  async function startedWith(unit: VirtualUnit, dataAt = 200_000): Promise<Boot> {
+    const node = await lateBy(dataAt, { enabled: [unit] });
+    await node.run('up');
+    await node.pass(100_000);
+    return node;
+  }
+
+  test.each([10_000, 200_000])('a unit that has waited %ims in vain is a warning until it is stopped', async dataAt => {
+    const node = await startedWith({ ...follows, ...failsAtFirst }, dataAt);
+    expect(await check(node)).toMatch(
+      /WARNING .*follows.service did not come up.*to do: systemctl start follows.service/,
+    );
+    node.world.systemd.administrator.stop(follows.name);
+    await node.pass(1000);
+    expect(await check(node)).not.toContain('did not come up');
+  });
+
+  test.each<[string, VirtualUnit, number]>([
+    ['a finished oneshot', { ...follows, type: 'oneshot' }, 200_000],
+    ['a unit that its condition has skipped', { ...follows, starts: [{ ends: 'condition-unmet' }] }, 200_000],
+    ['a failed unit of a boot without a wait', { ...follows, ...failsAtFirst }, 0],
+  ])('%s is no warning', async (_, unit, dataAt) => {
+    expect(await check(await startedWith(unit, dataAt))).not.toContain('did not come up');
+  });
+
+  test('a unit that fails much later is no warning, even if its next start fails at once', async () => {
+    const node = await startedWith(follows);
+    node.world.systemd.kill(follows.name, { exitStatus: 1 });
+    expect(await check(node)).not.toContain('did not come up');
+    await node.pass(3_600_000);
+    node.world.systemd.administrator.start(follows.name);
+    await node.pass(1000);
+    node.world.systemd.kill(follows.name, { exitStatus: 1 });
+    expect(await check(node)).not.toContain('did not come up');
+  });
 });

@@ -11,6 +11,7 @@ import type { Ports } from '../../../src/ports.ts';
 import { bootId, node, type CliNode, type NodeOptions } from '../../cli/support/node.ts';
 import { seconds } from '../../engine/support/times.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
+import { memoryTree } from '../../setup/support/memory-tree.ts';
 
 export const multiUser = 'multi-user.target';
 export const sbdUnit = 'sbd.service';
@@ -64,8 +65,10 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
   const waitedFor = names.filter(name => !enabled.some(one => one.name === name && one.after?.includes(multiUser)));
   const signs: string[] = [];
   let pid = 0;
+  const { tree = memoryTree() } = options;
   const one = node({
     ...options,
+    tree,
     daemons: {
       ...options.daemons,
       corosync: { wants: [unparkUnit], ...options.daemons?.corosync },
@@ -112,9 +115,9 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
 
   const reload = systemd.reload.bind(systemd);
   systemd.reload = () => {
-    for (const path of one.stores.names()) {
+    for (const path of tree.content.keys()) {
       const unit = /([^/]+)\.d\/70-muster\.conf$/.exec(path)?.[1];
-      if (unit !== undefined) systemd.addDropIn(unit, one.stores.text(path) ?? '');
+      if (unit !== undefined) systemd.addDropIn(unit, tree.text(path) ?? '');
     }
     return reload();
   };

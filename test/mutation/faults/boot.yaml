@@ -35,18 +35,32 @@ src/gate/parking.ts:
     means: systemd refuses the start of a unit that was parked a moment ago, and that unit is lost
     code: await stopsEnded(units, ports);
     becomes: ''
-  wanting-unit-starts-cluster:
-    means: a parked unit that wants pacemaker brings the cluster up before its prerequisites
-    code: await systemd.startAlone(one.unit);
-    becomes: await systemd.start(one.unit);
   parking-forgets-earlier:
     means: a second parking forgets the units of the first
     code: writeParked(mergeLists(listed, earlier), ports)
     becomes: writeParked(listed, ports)
+
+src/gate/owed.ts:
+  test: test/gate/parking.test.ts
+  wanting-unit-starts-cluster:
+    means: a parked unit that wants pacemaker brings the cluster up before its prerequisites
+    code: await systemd.startAlone(unit);
+    becomes: await systemd.start(unit);
   start-limit-not-reset:
     test: test/gate/waiting-units.test.ts
     means: a unit at its start limit stays down when the cluster comes
-    code: if (facts.activeState === 'failed') await systemd.resetFailed(one.unit);
+    code: if (facts.activeState === 'failed') await systemd.resetFailed(unit);
+    becomes: ''
+
+src/gate/stops.ts:
+  test: test/gate/stops.test.ts
+  earlier-stop-forgotten:
+    means: a stopped unit starts because somebody has stopped the cluster after it
+    code: if (source.activeExitAt > stoppedAt) return false;
+    becomes: ''
+  cluster-stop-costs-start:
+    means: a unit stays down because a stop of the cluster has taken its job
+    code: await Promise.all(passedOn.map(unit => startStandIn(unit, ports.systemd)));
     becomes: ''
 
 src/gate/signs-of-life.ts:
@@ -71,27 +85,12 @@ src/gate/waiting-units.ts:
   test: test/engine/boot-queue.test.ts
   failed-jobs-forgotten:
     means: a unit that requires pacemaker stays down because the first attempt of corosync has failed
-    code: mergeLists(saved, this.#seen).map(asOwed)
-    becomes: saved.map(asOwed)
+    code: (await this.#readAll()).map(asOwed)
+    becomes: (await readParked(ports)).map(asOwed)
   earlier-list-forgotten:
     means: a unit that an earlier attempt of muster.service has parked stays down if corosync fails once
     code: this.#remember(saved);
     becomes: ''
-  failed-dependency-is-a-stop:
-    test: test/gate/waiting-units.test.ts
-    means: a unit whose dependency has failed never starts with the cluster
-    code: activeState === 'failed' || job?.type === 'stop'
-    becomes: job?.type === 'stop'
-  slow-dependency-is-a-stop:
-    test: test/gate/waiting-units.test.ts
-    means: a unit whose dependency stops slowly never starts with the cluster
-    code: "|| job?.type === 'stop'"
-    becomes: ''
-  absent-disk-is-a-stop:
-    test: test/gate/waiting-units.test.ts
-    means: a unit whose disk came too late never starts with the cluster
-    code: activeState === 'inactive' && inactiveExitAt === 0 && job === undefined
-    becomes: 'false'
   catch-up-without-limit:
     test: test/gate/waiting-units.test.ts
     means: a parked unit that hangs keeps a failed web server down

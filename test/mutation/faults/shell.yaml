@@ -14,21 +14,21 @@ units/muster-fallback/holds.sh:
     code: grep -qs "^$unit own"
     becomes: grep -qsx "$unit own"
 
-units/muster-fallback/list.sh:
-  test: test/units/muster-fallback/contract.test.ts
+units/muster-fallback/owed.sh:
+  test: test/units/muster-fallback/shared-rules.test.ts
   shell-finished-unit-owed:
     means: a unit that has finished without the cluster runs a second time
-    code: has_word "$facts" InactiveExitTimestampMonotonic=0 || return 1
+    code: '[ "$inactive_exit" = 0 ] || return 1'
     becomes: ''
   shell-backslash-lost:
     test: test/units/muster-fallback/late-start.test.ts
     means: a parked mount with a hyphen in its path never starts
-    code: '| while read -r unit words'
-    becomes: '| while read unit words'
+    code: 'while read -r unit words'
+    becomes: 'while read unit words'
   shell-starts-masked:
     means: the fallback requests a masked unit
-    code: '*Job=[1-9]* | *LoadState=masked*)'
-    becomes: '*Job=[1-9]*)'
+    code: '&& [ "$load_state" != masked ]'
+    becomes: ''
 
 units/muster-fallback/watch.sh:
   test: test/units/muster-fallback/contract.test.ts
@@ -50,8 +50,8 @@ units/muster-fallback/watch.sh:
   shell-timer-releases-hold:
     test: test/units/muster-fallback/requests.test.ts
     means: a timer that requires pacemaker lets a held node in if muster cannot run
-    code: '&& [ -z "$(why_held)" ]'
-    becomes: ''
+    code: is_muster_deaf && [ -z "$(why_held)" ]
+    becomes: is_muster_deaf
   shell-one-look-ends-watch:
     test: test/units/muster-fallback/end-of-watch.test.ts
     means: muster up by hand ends the watcher and the waiting boot
@@ -86,7 +86,7 @@ units/muster-fallback/late-start.sh:
   shell-catch-up-too-early:
     test: test/units/muster-fallback/late-start.test.ts
     means: a web server that has failed without the cluster stays down after pcs cluster start
-    code: while cluster_is has_job; do sleep 1; done
+    code: wait_until 3 cluster_is is_up_or_queued
     becomes: ''
   shell-trusts-stale-lock:
     means: the lock of a dead run keeps the services of the file down

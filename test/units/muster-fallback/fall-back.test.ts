@@ -105,7 +105,7 @@ describe('the cluster stays down', () => {
     const node = waitingNode();
     node.environment['MUSTER_HOLDS'] = 'always';
     expect(fallBack(node).orders).toEqual([
-      `stop --no-block -- ${corosync}`,
+      `stop --no-block -- ${corosync} pacemaker.service`,
       `start --job-mode=ignore-dependencies ${waitingTarget}`,
       opening,
     ]);

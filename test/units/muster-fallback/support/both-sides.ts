@@ -1,6 +1,6 @@
 /** Shows one description of units to muster as D-Bus would, and to the script as systemctl would. */
 import type { Systemd, UnitDetails, UnitFacts } from '../../../../src/systemd/systemd.ts';
-import { fakeSystemd } from '../../../checks/support/fake-systemd.ts';
+import { plainUnit } from '../../../support/unit-details.ts';
 import type { Machine } from './machine.ts';
 import { sysinitId } from './scenes.ts';
 
@@ -36,10 +36,8 @@ export function showUnits(node: Machine, units: Units): void {
 
 export function systemdOf(given: Units): Partial<Systemd> {
   const units: Record<string, Facts> = { ...given, 'sysinit.target': { invocationId: sysinitId } };
-  const details = async (name: string): Promise<UnitDetails> => ({
-    ...(await fakeSystemd({ [name]: {} }).details(name)),
-    ...withInverses(name, units),
-  });
+  const details = (name: string): Promise<UnitDetails> =>
+    Promise.resolve({ ...plainUnit(name), ...withInverses(name, units) });
   return {
     details,
     unit: details,

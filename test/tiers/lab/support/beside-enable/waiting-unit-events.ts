@@ -120,7 +120,7 @@ const failedUnits: Life = {
       checks: [
         startsOnce('java.service'),
         startsOnce('retired.service'),
-        statusSays(/^MUSTER WARNING .*to do: systemctl start broken\.service $/, '--check'),
+        statusSays(/^MUSTER WARNING .*to do: systemctl start broken\.service$/, '--check'),
         statusSays('unit-left-down', '--format', 'json'),
       ],
     },
@@ -165,13 +165,13 @@ const oneshots: Life = {
       'a person starts corosync, and pacemaker much later',
       'muster down; systemctl start --no-block slow; systemctl start corosync',
       until('! systemctl list-jobs | grep -q muster-catch-up'),
-      'systemctl start pacemaker',
+      'systemctl start pacemaker pcsd',
     ),
     lateStart(
       'a person starts the cluster after the removal of muster, which on systemd 239 also takes the links in /run',
       'muster down; muster uninstall',
       'rm -f /run/systemd/system/*.wants/muster-unpark.service; systemctl daemon-reload',
-      'systemctl start pacemaker',
+      'systemctl start pacemaker pcsd',
     ),
   ],
 };
