@@ -10,8 +10,7 @@ import {
   type JobGraph,
   type QueuedUnit,
 } from '../gate/behind-the-gate.ts';
-import { spareFinishedOneshots } from '../gate/finished-oneshots.ts';
-import { findNeededUnits, keepNeeded, releaseNeeded } from '../gate/needed-units.ts';
+import { releaseNeeded } from '../gate/needed-units.ts';
 import { openGate, park, passGate } from '../gate/parking.ts';
 import { gateUnit, requestedTarget, waitingTarget } from '../gate/units.ts';
 import { WaitingUnits } from '../gate/waiting-units.ts';
@@ -402,7 +401,7 @@ export class BootQueue {
     const graph = await this.#readGraph();
     const isSame = graph.size === this.#graph.size && [...graph.keys()].every(unit => this.#graph.has(unit));
     if (graph.size > 0 && !isSame) {
-      await this.#waiting.dropStopped();
+      await this.#waiting.reviewStops();
       await this.#waiting.add(await this.#readQueued(graph), graph);
       wakeup.poke();
     }
@@ -413,7 +412,6 @@ export class BootQueue {
   /** Opens the gate for the start of the cluster. It asks systemd nothing before that if no job can be out of turn. */
   async #open(): Promise<void> {
     const { config, ports, unitStates, stop } = this.#context;
-    await this.#waiting.dropStoppedWhileParked();
     const own = config.services.filter(isOwn).map(({ unit }) => unit);
     let states = own.flatMap(unit => unitStates.get(unit) ?? []);
     const isKnown = this.#graph.size > 0 && states.every(({ job }) => job?.type === 'start');
@@ -431,7 +429,7 @@ export class BootQueue {
       this.#phase = { is: 'starting', openedFor: this.bootWait.isRequested ? 'request' : 'prerequisites' };
       // Do not wait for the answer. corosync could start meanwhile, and muster would think that somebody else did that.
       this.#inBackground(passGate(gate.job.id, ports));
-      this.#inBackground(this.#inTurn(() => this.#waiting.dropStopped()));
+      this.#inBackground(this.#inTurn(() => this.#waiting.reviewStops()));
     }
     if (areQueued) this.#follow(states);
   }
@@ -503,11 +501,7 @@ export class BootQueue {
   /** Keeps the dependencies of the waiting units as the boot has left them: finished, or running. */
   async #prepareLateStart(): Promise<void> {
     if (this.#isLateStartPrepared) return;
-    const units = this.#waiting.all.filter(({ role }) => role !== 'beyond').map(({ unit }) => unit);
-    const { ports } = this.#context;
-    await spareFinishedOneshots(units, ports);
-    if (!this.#isStarting) await keepNeeded(await findNeededUnits(units, ports), ports);
-    this.#isLateStartPrepared = units.length > 0;
+    this.#isLateStartPrepared = await this.#waiting.prepareLateStart({ isStarting: this.#isStarting });
   }
 
   async #readQueued(graph: JobGraph, services = this.#context.config.services): Promise<QueuedUnit[]> {

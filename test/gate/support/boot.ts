@@ -11,6 +11,7 @@ import type { Ports } from '../../../src/ports.ts';
 import { bootId, node, type CliNode, type NodeOptions } from '../../cli/support/node.ts';
 import { seconds } from '../../engine/support/times.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
+import { memoryTree } from '../../setup/support/memory-tree.ts';
 
 export const multiUser = 'multi-user.target';
 export const sbdUnit = 'sbd.service';
@@ -37,7 +38,7 @@ export interface BootOptions extends NodeOptions {
 }
 
 export interface Boot extends CliNode {
-  readonly ports: Pick<Ports, 'files' | 'systemd'>;
+  readonly ports: Pick<Ports, 'clock' | 'files' | 'systemd'>;
   /** The signs for the fallback, as `3s alive`. */
   readonly signs: readonly string[];
   /** Who runs the next command. Default: muster.service. */
@@ -64,8 +65,10 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
   const waitedFor = names.filter(name => !enabled.some(one => one.name === name && one.after?.includes(multiUser)));
   const signs: string[] = [];
   let pid = 0;
+  const { tree = memoryTree() } = options;
   const one = node({
     ...options,
+    tree,
     daemons: {
       ...options.daemons,
       corosync: { wants: [unparkUnit], ...options.daemons?.corosync },
@@ -81,7 +84,7 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
       { name: bootUnit, ...never, initially: 'starting', wants: [waitingTarget] },
       { name: multiUser, initially: 'starting', wants: [gateUnit, ...names], after: [gateUnit, ...waitedFor] },
       ...enabled,
-      ...enabled.map(({ name }) => ({ name: standInOf(name), partOf: [name] })),
+      ...[...enabled, ...units].map(({ name }) => ({ name: standInOf(name), partOf: [name] })),
       ...units,
     ],
     system: {
@@ -110,7 +113,16 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
   await clock.advance(0);
   pid = (await systemd.details(bootUnit)).service?.mainPid ?? 0;
 
-  const ports = { files: one.stores.files, systemd };
+  const reload = systemd.reload.bind(systemd);
+  systemd.reload = () => {
+    for (const path of tree.content.keys()) {
+      const unit = /([^/]+)\.d\/70-muster\.conf$/.exec(path)?.[1];
+      if (unit !== undefined) systemd.addDropIn(unit, tree.text(path) ?? '');
+    }
+    return reload();
+  };
+
+  const ports = { clock, files: one.stores.files, systemd };
   const booted: Boot = {
     ...one,
     requests: () => one.requests().filter(request => !request.includes('parked-by-muster')),

@@ -1,0 +1,54 @@
+# Keeps the list of waiting units.
+
+# /run outlives a soft-reboot, but sysinit.target starts again.
+find_parked_list() {
+  boot=$(property sysinit.target InvocationID) && parked=$folder/parked.$boot
+}
+
+# Replaces the list with the lines of the input. muster-unpark.service runs only if it has more than the daemons.
+save_list() {
+  cat >"$parked.$$" || return
+  if [ -s "$parked.$$" ]; then mv -f "$parked.$$" "$parked"; else rm -f "$parked.$$" "$parked"; fi
+  if grep -qsvE '^(corosync|pacemaker|pacemaker_remote)\.service own' "$parked"; then
+    true >"$folder/unpark"
+  else
+    rm -f "$folder/unpark"
+  fi
+}
+
+# Requests the parked units whose role matches, and takes them off the list.
+request() { # PATTERN
+  [ -e "$parked" ] || return 0
+  park_stopped_jobs
+  pattern="($1)( enabled)?( watched)?( queued)?"
+  if ! start_owed "$pattern"; then
+    # systemd refuses a start while something stops. The next start of the cluster brings what has not run by then.
+    mark_queued "$1"
+    return
+  fi
+  # A run takes a unit that has left the list for one that was requested.
+  if [ -n "$stopped" ] && ! is_run_in_progress; then stopped=; fi
+  requested=$(without "$stopped" "$(listed_with "$pattern")")
+  grep -s . "$parked" | while read -r unit words; do
+    has_word "$requested" "$unit" || printf '%s %s\n' "$unit" "$words"
+  done | save_list
+}
+
+listed_with() { # PATTERN
+  grep -sE " $1\$" "$parked" | sed 's/ .*//'
+}
+
+# Call this after `start_owed`. A stopped unit got no job, so it stays parked.
+mark_queued() { # PATTERN
+  [ -e "$parked" ] || return 0
+  requested=$(without "$stopped" "$(listed_with "($1)( enabled)?( watched)?")")
+  while read -r unit words; do
+    if has_word "$requested" "$unit"; then words="$words queued"; fi
+    printf '%s %s\n' "$unit" "$words"
+  done <"$parked" | save_list
+}
+
+# The units beyond a target of the boot are left to `catch_up`, because no order would make them wait for the daemons.
+request_all() {
+  request '(own|needs|wants|follows)( late)?'
+}

@@ -1,0 +1,108 @@
+# Asks systemd about units and jobs.
+
+property() { # UNIT NAME
+  systemctl show --value --property="$2" -- "$1"
+}
+
+has_job() { # UNIT
+  case $(property "$1" Job) in '' | 0) return 1 ;; esac
+}
+
+is_active() { # UNIT...
+  systemctl --quiet is-active -- "$@"
+}
+
+is_up_or_queued() { # UNIT
+  has_job "$1" || is_active "$1"
+}
+
+is_stopped() { # UNIT
+  [ "$(property "$1" ActiveState)" = inactive ] && [ "$(property "$1" LoadState)" = loaded ]
+}
+
+cluster_is() { # TEST
+  for daemon in $cluster; do
+    if "$1" "$daemon"; then return 0; fi
+  done
+  return 1
+}
+
+is_in_cluster() {
+  is_active corosync.service pacemaker_remote.service
+}
+
+# Prints the units that these properties name. A name with a backslash is shown in quotes, with the backslash doubled.
+units_in() { # UNITS PROPERTIES
+  [ -n "$1" ] || return 0
+  # shellcheck disable=SC2086
+  without '' "$(systemctl show --value --property="$2" -- $1 | tr ' ' '\n' | sed '/^"/ { s/"//g; s/\\\\/\\/g; }')" | tr ' ' '\n'
+}
+
+# Prints `UNIT NAME=VALUE...` for each unit. One call asks for all of them, because corosync may be waiting.
+show_each() { # PROPERTIES UNITS
+  asked=$1
+  # shellcheck disable=SC2086
+  set -- $2
+  [ $# -gt 0 ] || return 0
+  answer=$(systemctl show --property="$asked" -- "$@") || return
+  printf '%s\n\n' "$answer" | for name; do
+    while read -r line && [ -n "$line" ]; do name="$name $line"; done
+    printf '%s\n' "$name"
+  done
+}
+
+fact_names=ActiveState,Job,LoadState,UnitFileState,Type,ConditionTimestampMonotonic,StateChangeTimestampMonotonic
+fact_names=$fact_names,InactiveExitTimestampMonotonic,ActiveEnterTimestampMonotonic
+fact_names=$fact_names,ActiveExitTimestampMonotonic,InactiveEnterTimestampMonotonic
+
+# Sets a variable for each of `fact_names`, from a line of `show_each`.
+read_facts() { # LINE
+  active_state='' job_id='' load_state='' file_state='' service_type=''
+  condition_at=0 state_change=0 inactive_exit=0 active_enter=0 active_exit=0 inactive_enter=0
+  for fact in $1; do
+    value=${fact#*=}
+    case ${fact%%=*} in
+      ActiveState) active_state=$value ;;
+      Job) job_id=${value#0} ;;
+      LoadState) load_state=$value ;;
+      UnitFileState) file_state=$value ;;
+      Type) service_type=$value ;;
+      ConditionTimestampMonotonic) condition_at=$value ;;
+      StateChangeTimestampMonotonic) state_change=$value ;;
+      InactiveExitTimestampMonotonic) inactive_exit=$value ;;
+      ActiveEnterTimestampMonotonic) active_enter=$value ;;
+      ActiveExitTimestampMonotonic) active_exit=$value ;;
+      InactiveEnterTimestampMonotonic) inactive_enter=$value ;;
+    esac
+  done
+}
+
+# Prints the units that neither run nor start.
+those_down() { # UNITS
+  show_each ActiveState,Job "$1" | sed -nE '/=deactivating/ s/ .*//p; /Job=[1-9]/d; /=(inactive|failed)/ s/ .*//p'
+}
+
+those_not_active() { # UNITS
+  show_each ActiveState "$1" | sed '/=active$/d; s/ .*//'
+}
+
+# Prints the units and all that the properties lead to. It enters no daemon, and only units that the filter prints.
+reach() { # UNITS PROPERTIES [FILTER]
+  found=$1 level=$1
+  while [ -n "$level" ]; do
+    level=$(without "$found $daemons" "$(units_in "$level" "$2" | grep -vxE "$own_units")")
+    [ $# -lt 3 ] || level=$("$3" "$level")
+    found="$found $level"
+  done
+  printf '%s\n' "$found"
+}
+
+queued_units() {
+  systemctl list-jobs --no-legend --full | while read -r _ unit _; do printf '%s\n' "$unit"; done
+}
+
+wait_until() { # SECONDS COMMAND...
+  left=$1
+  shift
+  until "$@" || [ $((left -= 1)) -lt 0 ]; do sleep 1; done
+}
