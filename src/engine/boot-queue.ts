@@ -353,9 +353,11 @@ export class BootQueue {
         await this.bootWait.listen();
         // muster opens the gate even if it could not tell the fallback.
         await this.bootWait.heedRequest();
-        return wakeup.poke();
+        wakeup.poke();
+        return;
       case 'wake-run':
-        return wakeup.poke();
+        wakeup.poke();
+        return;
       case 'park':
         return this.#endBoot(this.#graph);
       case 'reopen':

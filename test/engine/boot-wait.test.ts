@@ -177,13 +177,13 @@ describe('beside a unit that delays multi-user.target for 15s, the boot ends', (
     'version: 1\nbootWait: 10s\nprerequisites: { store: { unit: store }, data: { path: /srv/data } }\n';
 
   test.each([
-    ['with the cluster if it is the last prerequisite', awaitsStore, 0, [], 15_550],
-    ['3s after it if another prerequisite is missing', awaitsStore, 20_000, [], 18_000],
-    ['parked if the deadline passes', `${awaitsStore}deadline: 12s\n`, 20_000, [], 15_250],
-    ['parked if logins wait for the cluster', awaitsStore, 20_000, [logins], 15_250],
-    ['parked if it is no prerequisite', waitsForData('bootWait: 10s\n'), 20_000, [], 15_250],
-  ])('%s', async (_, file, dataAt, others, endsAt) => {
-    const [ended] = await timesOf(await lateBy(dataAt, { file, enabled: [store, ...others] }));
+    ['with the cluster if it is the last prerequisite', { file: awaitsStore, enabled: [store] }, 0, 15_550],
+    ['3s after it if another prerequisite is missing', { file: awaitsStore, enabled: [store] }, 20_000, 18_000],
+    ['parked if the deadline passes', { file: `${awaitsStore}deadline: 12s\n`, enabled: [store] }, 20_000, 15_250],
+    ['parked if logins wait for the cluster', { file: awaitsStore, enabled: [store, logins] }, 20_000, 15_250],
+    ['parked if it is no prerequisite', { file: waitsForData('bootWait: 10s\n'), enabled: [store] }, 20_000, 15_250],
+  ])('%s', async (_, options, dataAt, endsAt) => {
+    const [ended] = await timesOf(await lateBy(dataAt, options));
     expect(ended).toBe(endsAt);
   });
 });

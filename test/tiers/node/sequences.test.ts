@@ -12,7 +12,8 @@ import { findBreaches } from '../../harnesses/sequences/laws.ts';
 import { describeSequence, sequenceOf } from '../../harnesses/sequences/sequence.ts';
 import { installSite, play } from '../../harnesses/sequences/site.ts';
 
-const fixedSeeds = [1, 2, 3, 4];
+/** One for each moment. They stop a unit while muster restarts, through a requirement, and so that it fails. */
+const fixedSeeds = [1, 4, 15, 21];
 const logFolder = '.vitest/sequences';
 
 function readNumbers(variable: string): number[] | undefined {
