@@ -3,7 +3,7 @@
  * again later. Jobs left queued for hours would keep cron and monitoring down, and block package scripts.
  */
 import type { Ports } from '../ports.ts';
-import { isUp, restartIsDue, startIsQueued } from '../systemd/systemd.ts';
+import { isInactive, isUp, restartIsDue, startIsQueued } from '../systemd/systemd.ts';
 import { jobsBehindTheGate, unitsBehindTheGate, type QueuedUnit, type Services } from './behind-the-gate.ts';
 import { mergeLists, readParked, writeParked, type ParkedUnit } from './parked-list.ts';
 import { startStandIn } from './stand-ins.ts';
@@ -40,6 +40,8 @@ export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): P
   const cancelLast: number[] = [];
 
   for (const { unit, jobId, isAtGate } of units.toReversed()) {
+    // A stop of the cluster in this moment lets the job of such a unit run, and parking must not stop a running unit.
+    if (!isAtGate && !(await systemd.list([unit])).every(isInactive)) continue;
     if ((await systemd.stopAlone(unit)) === undefined) continue;
     // This unit refuses a stop, as sbd does, so cancel its job instead. Cancelling fails the jobs of units that require
     // it, so those have to be removed first.

@@ -41,6 +41,16 @@ describe('parking', () => {
     expect(await host.clock.run(request)).toHaveProperty('job');
   });
 
+  test('does not stop a unit that a stop of the cluster has just let run', async () => {
+    const node = await boot({ enabled: [follows] });
+    const { systemd, host } = node.world;
+    const units = await unitsBehindTheGate(await jobsBehindTheGate(systemd), services, systemd);
+    systemd.administrator.stop(pacemaker);
+    await node.pass(10);
+    await host.clock.run(park(units, node.ports));
+    expect(systemd.activeUnits([follows.name])).toEqual([follows.name]);
+  });
+
   test('writes the list before it takes the first job', async () => {
     const one = await boot({ enabled: [follows] });
     one.world.systemd.stopAlone = () => Promise.reject(new Error('killed'));

@@ -23,7 +23,7 @@ park_listed() {
   last_first='' lines='' was_waiting=''
   [ -e "$parked" ] || return 0
   if is_active muster-waiting.target; then was_waiting=yes; fi
-  waiting=$(systemctl list-jobs --no-legend --full | while read -r _ unit type job_state _; do
+  waiting=$(ask systemctl list-jobs --no-legend --full | while read -r _ unit type job_state _; do
     [ "$type $job_state" != 'start waiting' ] || printf '%s\n' "$unit"
   done)
   while read -r unit words; do

@@ -35,6 +35,7 @@ silence_limit=120
 unheard_limit=15
 # Attempts in a row that gave signs of life and then died.
 crash_limit=5
+query_retries=3
 
 . ./words.sh
 . ./systemd.sh

@@ -2,8 +2,9 @@
 
 # src/gate/finished-oneshots.ts has given each of these units a condition that fails while its mark exists.
 once() {
+  early_boot=$(property sysinit.target ActiveState) || return 0
   # A soft-reboot keeps the marks and the conditions, but the new boot has to run each oneshot.
-  if ! is_active sysinit.target; then
+  if [ "$early_boot" != active ]; then
     find "$folder" -path "$folder/finished.*" -delete
     rm -f "$folder/once"
     return 0

@@ -1,7 +1,20 @@
 # Asks systemd about units and jobs.
 
+# Repeats a query that systemd has not answered, as during a re-exec. Only that gives the status 1.
+ask() { # COMMAND...
+  retries_left=$query_retries
+  while true; do
+    reply=$("$@")
+    reply_status=$?
+    if [ "$reply_status" != 1 ] || [ $((retries_left -= 1)) -lt 0 ]; then break; fi
+    sleep 1
+  done
+  [ -z "$reply" ] || printf '%s\n' "$reply"
+  return "$reply_status"
+}
+
 property() { # UNIT NAME
-  systemctl show --value --property="$2" -- "$1"
+  ask systemctl show --value --property="$2" -- "$1"
 }
 
 has_job() { # UNIT
@@ -9,7 +22,7 @@ has_job() { # UNIT
 }
 
 is_active() { # UNIT...
-  systemctl --quiet is-active -- "$@"
+  ask systemctl --quiet is-active -- "$@"
 }
 
 is_up_or_queued() { # UNIT
@@ -35,7 +48,7 @@ is_in_cluster() {
 units_in() { # UNITS PROPERTIES
   [ -n "$1" ] || return 0
   # shellcheck disable=SC2086
-  without '' "$(systemctl show --value --property="$2" -- $1 | tr ' ' '\n' | sed '/^"/ { s/"//g; s/\\\\/\\/g; }')" | tr ' ' '\n'
+  without '' "$(ask systemctl show --value --property="$2" -- $1 | tr ' ' '\n' | sed '/^"/ { s/"//g; s/\\\\/\\/g; }')" | tr ' ' '\n'
 }
 
 # Prints `UNIT NAME=VALUE...` for each unit. One call asks for all of them, because corosync may be waiting.
@@ -44,7 +57,7 @@ show_each() { # PROPERTIES UNITS
   # shellcheck disable=SC2086
   set -- $2
   [ $# -gt 0 ] || return 0
-  answer=$(systemctl show --property="$asked" -- "$@") || return
+  answer=$(ask systemctl show --property="$asked" -- "$@") || return
   printf '%s\n\n' "$answer" | for name; do
     while read -r line && [ -n "$line" ]; do name="$name $line"; done
     printf '%s\n' "$name"
@@ -98,7 +111,7 @@ reach() { # UNITS PROPERTIES [FILTER]
 }
 
 queued_units() {
-  systemctl list-jobs --no-legend --full | while read -r _ unit _; do printf '%s\n' "$unit"; done
+  ask systemctl list-jobs --no-legend --full | while read -r _ unit _; do printf '%s\n' "$unit"; done
 }
 
 wait_until() { # SECONDS COMMAND...

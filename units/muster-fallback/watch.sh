@@ -167,6 +167,8 @@ end_watch() {
 watch() {
   state='' sign='' last_sign='' invocation='' parked='' gate_job='' silent=0 unable='' crashes=0
   listens='' is_request_old='' unheard=0 pause=1 quiet_looks=0
+  # The next look repeats a query, and the time limits count on short looks.
+  query_retries=0
   # The note tells `muster status` of a fallback even without D-Bus, so an old one must go.
   rm -f "$folder/fallback"
   measure_step

@@ -127,6 +127,16 @@ test('once marks a finished oneshot, but none that has failed, was reset, still 
   expect([node.run('once').status, readdirSync(node.root + marks)]).toEqual([0, [finished]]);
 });
 
+test('once outlasts a re-exec of systemd', () => {
+  const node = idleNode();
+  node.write(oneshots, 'route.service\n');
+  node.set('route.service', ended);
+  node.begin('systemd-is-deaf');
+  node.at(2, () => node.end('systemd-is-deaf'));
+  node.run('once');
+  expect(node.has(`${marks}/route.service`)).toBe(true);
+});
+
 test('once lets each oneshot run in the boot after a soft-reboot', () => {
   const node = idleNode();
   node.write(oneshots, 'route.service\n');
