@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { jobsBehindTheGate, unitsBehindTheGate } from '../../src/gate/behind-the-gate.ts';
+import { startWithoutCluster } from '../../src/gate/owed.ts';
 import { writeParked } from '../../src/gate/parked-list.ts';
-import { keepClusterDown, leaveQueue, openGate, park, startWithoutCluster } from '../../src/gate/parking.ts';
+import { keepClusterDown, leaveQueue, openGate, park } from '../../src/gate/parking.ts';
 import { bootUnit, gateUnit } from '../../src/gate/units.ts';
 import { corosync, pacemaker, pcsd } from '../../src/cluster/units.ts';
 import { boot, follows, multiUser, needs, sbdUnit, wants, withSbd, type Boot } from './support/boot.ts';
@@ -38,6 +39,16 @@ describe('parking', () => {
     const units = await unitsBehindTheGate(await jobsBehindTheGate(systemd), services, systemd);
     const request = park(units, one.ports).then(() => systemd.start(follows.name));
     expect(await host.clock.run(request)).toHaveProperty('job');
+  });
+
+  test('does not stop a unit that a stop of the cluster has just let run', async () => {
+    const node = await boot({ enabled: [follows] });
+    const { systemd, host } = node.world;
+    const units = await unitsBehindTheGate(await jobsBehindTheGate(systemd), services, systemd);
+    systemd.administrator.stop(pacemaker);
+    await node.pass(10);
+    await host.clock.run(park(units, node.ports));
+    expect(systemd.activeUnits([follows.name])).toEqual([follows.name]);
   });
 
   test('writes the list before it takes the first job', async () => {
@@ -105,7 +116,11 @@ test('a parked unit that only wants the cluster comes back without it, and the o
   await parkAll(one);
   await openGate(one.ports);
   await one.pass(5000);
-  await startWithoutCluster(({ role }) => role === 'wants' || role === 'follows', one.ports);
+  await startWithoutCluster(
+    ({ role }) => role === 'wants' || role === 'follows',
+    one.ports,
+    new AbortController().signal,
+  );
   await one.pass(5000);
   expect(one.started().toSorted()).toEqual([follows.name, multiUser, pcsd, wants.name]);
   expect(await one.parked()).toEqual([`${corosync} own`, `${pacemaker} own`, `${needs.name} needs`]);

@@ -1,10 +1,9 @@
 /** The removal of muster starts nothing early, and the parked units still start with the cluster. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { dirname } from 'node:path';
 import { expect, test } from 'vitest';
 import { bootUnit, catchUpUnit, onceUnit, unparkUnit, waitingTarget } from '../../../src/gate/units.ts';
 import { clusterDaemons } from '../../../src/cluster/units.ts';
-import { script, type Machine, type Run } from './support/machine.ts';
+import type { Machine, Run } from './support/machine.ts';
 import {
   clusterRuns,
   daemonLines,
@@ -25,7 +24,7 @@ const units = [unparkUnit, onceUnit, catchUpUnit, waitingTarget, wantedTarget];
 
 function handBack(node: Machine, installed: readonly string[] = units): Run {
   for (const unit of installed) {
-    const text = readFileSync(`${dirname(script)}/${unit}`, 'utf8');
+    const text = readFileSync(`units/${unit}`, 'utf8');
     node.write(`/etc/systemd/system/${unit}`, text.replace('@fallback@', '/etc/systemd/muster-fallback'));
   }
   return node.run('hand-back');
@@ -55,11 +54,9 @@ test('a waiting boot is parked before the gate opens', () => {
 test('each daemon wants a unit in /run that runs a copy of the script', () => {
   const node = parkedNode('app.service needs');
   handBack(node);
-  for (const daemon of clusterDaemons) {
-    expect(node.read(`${runtimeUnits}/${daemon}.wants/${unparkUnit}`)).toContain(
-      `ExecStart=/bin/sh ${node.root}${copy} unpark\n`,
-    );
-  }
+  for (const daemon of clusterDaemons)
+    expect(node.read(`${runtimeUnits}/${daemon}.d/80-muster.conf`)).toBe(`[Unit]\nWants=${unparkUnit}\n`);
+  expect(node.read(`${runtimeUnits}/${unparkUnit}`)).toContain(`ExecStart=/bin/sh ${node.root}${copy} unpark\n`);
   expect(units.filter(unit => node.has(`${runtimeUnits}/${unit}`))).toEqual(units);
 });
 
@@ -79,7 +76,7 @@ test.each<[string, string[]]>([
   expect(startCopy(node, unparkUnit)?.started).toEqual(['app.service']);
   clusterRuns(node);
   const orders = startCopy(node, catchUpUnit)?.orders;
-  expect([leftInRun(node), orders]).toEqual([[], ['daemon-reload']]);
+  expect([leftInRun(node), orders]).toEqual([[], ['stop --no-block parked-by-muster@*.target', 'daemon-reload']]);
 });
 
 test.each<[string, (node: Machine) => void]>([

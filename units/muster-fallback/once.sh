@@ -1,0 +1,44 @@
+# Keeps finished oneshots from running again.
+
+# src/gate/finished-oneshots.ts has given each of these units a condition that fails while its mark exists.
+once() {
+  early_boot=$(property sysinit.target ActiveState) || return 0
+  # A soft-reboot keeps the marks and the conditions, but the new boot has to run each oneshot.
+  if [ "$early_boot" != active ]; then
+    find "$folder" -path "$folder/finished.*" -delete
+    rm -f "$folder/once"
+    return 0
+  fi
+  if find_parked_list; then mark_finished; fi
+}
+
+mark_finished() {
+  oneshots=$(cat "$folder/once" 2>/dev/null) && mkdir -p "$folder/finished.$boot" || return 0
+  show_each "$fact_names" "$oneshots" | while read -r unit facts; do
+    read_facts "$facts"
+    if is_finished_oneshot; then true >"$folder/finished.$boot/$unit"; fi
+  done
+}
+
+# A request pulls muster-once.service in only through a daemon that is down, so this makes the marks itself.
+while_oneshots_are_skipped() { # COMMAND...
+  [ -e "$folder/once" ] || mv -f "$folder/once.$boot" "$folder/once" 2>/dev/null
+  mark_finished
+  "$@"
+  status=$?
+  [ ! -e "$folder/once" ] || systemctl start --no-block --job-mode=fail muster-catch-up.service
+  return "$status"
+}
+
+# systemd tests a condition only when the job runs, which may be long after the request.
+are_marks_needed() {
+  marked=$(find "$folder/finished.$boot" -type f 2>/dev/null | sed 's|.*/||')
+  # A systemd that does not answer may still have the jobs.
+  job_ids=$(show_each Job "muster-once.service $cluster $marked") || return 0
+  case $job_ids in *Job=[1-9]*) ;; *) return 1 ;; esac
+}
+
+remove_marks() {
+  while are_marks_needed; do sleep 1; done
+  rm -rf "$folder/finished.$boot"
+}
