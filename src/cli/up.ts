@@ -120,6 +120,7 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
     ports,
     examiner: { diagnose, findObstacles, ...(call.bus === 'system' && { findEvidence }) },
     describeWait,
+    watchGate: living.watchGate,
     identity,
     dryRun,
     lastOwnStop: lastStopBy(stateAtBoot, call),

@@ -3,6 +3,7 @@
  * verify.ts. They all reject with `Stopped` after SIGINT, SIGTERM or the start of a shutdown.
  */
 import { abandonedLockspace } from '../cluster/dlm.ts';
+import type { GateProbe } from '../gate/signs-of-life.ts';
 import { clauses, listing, mostNamed } from '../lib/text.ts';
 import { SystemdError } from '../systemd/systemd.ts';
 import {
@@ -43,6 +44,8 @@ export interface RunRequest extends RunSettings {
    * commands.
    */
   readonly onBegin?: (stop: Stop, orders: Orders) => void;
+  /** Gets the probe by which the heartbeat sees whether the gate's loop still moves. */
+  readonly watchGate?: (probe: GateProbe) => void;
   /** The prerequisites that `--without` skips, and the user who ran the command. */
   readonly without?: { readonly names: readonly string[]; readonly by: string };
 }
@@ -58,9 +61,11 @@ export async function run(request: RunRequest): Promise<RunResult> {
   const publisher = request.config.publish && !request.dryRun ? new Publisher(request, finished.signal) : undefined;
   const context = begin({ ...request, sinks: [...request.sinks, event => publisher?.hear(event)] }, finished.signal);
   const inquiry = new Inquiry(context);
+  const queue = new BootQueue(context);
+  request.watchGate?.(() => queue.idle());
 
   try {
-    const ending = await runToEnding(context, inquiry);
+    const ending = await runToEnding(context, inquiry, queue);
     await watchOver(context).catch(expected);
     await leaveGuard(context);
     const [found] = await Promise.all([inquiry.findings(), publisher?.end(context, ending.outcome)]);
@@ -102,9 +107,8 @@ function begin({ sinks, onBegin, without, ...request }: RunRequest, finished: Ab
   return context;
 }
 
-async function runToEnding(context: RunContext, inquiry: Inquiry): Promise<Ending> {
+async function runToEnding(context: RunContext, inquiry: Inquiry, queue: BootQueue): Promise<Ending> {
   const { emit, progress } = context;
-  const queue = new BootQueue(context);
   const verdict = await bringUp(context, inquiry, queue).catch((error: unknown) => endingOf(context, error));
   context.orders.accept([]);
   const { obstacles = [], ...ending } = endsWell(verdict) ? verdict : await cleanUp(context, inquiry, queue, verdict);
