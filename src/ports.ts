@@ -90,7 +90,7 @@ export interface Space {
 
 /**
  * Access to the file system. Paths are absolute. A missing path gives undefined, and any other system error is thrown.
- * A mount that hangs holds up only the calls that lead to it, and a read of it throws ETIMEDOUT after 20 seconds.
+ * A mount that hangs holds up only the calls that lead to it, and a read throws ETIMEDOUT after 20 silent seconds.
  */
 export interface Files {
   /** Reads at most `limit` bytes, by default 1 MiB. It decodes them as UTF-8 unless `decode` is given. */

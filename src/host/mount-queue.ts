@@ -1,12 +1,15 @@
 /** Runs the calls for one mount one after the other, so that a mount that hangs holds one call, however many wait. */
-import { oneAtATime, timedOut, within } from '../lib/async.ts';
+import { oneAtATime, timedOut, unlessStalled, within } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Clock } from '../ports.ts';
+import { codeOf } from './error-code.ts';
 import type { FileCall, RunTool } from './file-calls.ts';
 import type { Mount } from './mounts.ts';
 
-/** A call fails after this time, so that those whose callers have given up do not pile up. */
+/** A call fails if its mount is silent for this time, so that those whose callers have given up do not pile up. */
 export const callTimeout: Milliseconds = 20_000;
+/** A call gets at most this much more time while its mount answers the calls before it. */
+const longestExtension: Milliseconds = 300_000;
 /** If a disk holds the thread for longer than this, the other disks go on in child processes. */
 const threadPatience: Milliseconds = 250;
 
@@ -19,6 +22,7 @@ interface Request {
 interface Queue {
   readonly requests: Set<Request>;
   readonly drain: () => void;
+  answeredAt: Milliseconds;
 }
 
 /**
@@ -41,13 +45,17 @@ export class MountQueues {
 
     const { promise, resolve } = Promise.withResolvers<unknown>();
     const request: Request = { call, path, settle: resolve };
-    const { requests, drain } = this.#queueOf(mount);
-    requests.add(request);
-    drain();
+    const queue = this.#queueOf(mount);
+    queue.requests.add(request);
+    queue.drain();
 
-    const result = await within(promise, callTimeout, this.#clock, new AbortController().signal);
-    requests.delete(request);
-    if (result === timedOut) throw noAnswerFrom(mount);
+    const extendsUntil = this.#clock.now() + longestExtension;
+    const patience = { limit: callTimeout, progressAt: () => Math.min(queue.answeredAt, extendsUntil) };
+    const result = await unlessStalled(promise, patience, this.#clock, new AbortController().signal);
+    queue.requests.delete(request);
+    // The queue may have been made for another mount point with the same id, so its own error could name that one.
+    if (result === timedOut || codeOf(result) === 'ETIMEDOUT') throw noAnswerFrom(mount);
+    queue.answeredAt = this.#clock.now();
     if (result instanceof Error) throw result;
     return result as Value;
   }
@@ -66,8 +74,9 @@ export class MountQueues {
         requests.delete(request);
       }
     });
-    this.#queues.set(key, { requests, drain });
-    return { requests, drain };
+    const queue: Queue = { requests, drain, answeredAt: -Infinity };
+    this.#queues.set(key, queue);
+    return queue;
   }
 
   async #tryInThread({ call, path, settle }: Request): Promise<boolean> {

@@ -3,7 +3,7 @@
  * exist. muster follows inotify.
  */
 import * as z from 'zod/mini';
-import { lookAgain, timedOut, within, type OneAtATime } from '../lib/async.ts';
+import { lookAgain, timedOut, unlessStalled, type OneAtATime } from '../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { noted } from '../lib/schema.ts';
 import type { Files, Ports } from '../ports.ts';
@@ -17,7 +17,7 @@ import { absolutePath, containsField, matches, oneOf, optional, shorten, withRul
 export const mostMatches = 5000;
 /** muster reads at most this many bytes of a file for `contains`. */
 const mostRead = 1024 * 1024;
-/** A disk or network file system may take this long before muster reports that it does not answer. */
+/** A disk or network file system may be silent this long before muster reports that it does not answer. */
 const patience: Milliseconds = 5000;
 export const hangingPathHint = 'its disk or network file system hangs; see: findmnt; journalctl -k';
 
@@ -72,11 +72,13 @@ function pathCondition(settings: Settings, { files, clock }: Ports): Condition {
   /** The check that still hangs, as on a dead NFS server. A second one would only wait behind it. */
   let hanging: Promise<Observation> | undefined;
   let check: OneAtATime | undefined;
-  const paths = pathsOf(settings.path, settings.count, files, path => observe(path, settings, files));
+  let answeredAt: Milliseconds = -Infinity;
+  const reader = notifyingReader(files, () => (answeredAt = clock.now()));
+  const paths = pathsOf(settings.path, settings.count, reader, path => observe(path, settings, reader));
 
   const look = async (signal: AbortSignal): Promise<Observation> => {
     const checking = hanging ?? paths.look();
-    const seen = await within(checking, patience, clock, signal);
+    const seen = await unlessStalled(checking, { limit: patience, progressAt: () => answeredAt }, clock, signal);
     if (seen !== timedOut) return seen;
 
     hanging ??= checking.finally(() => {
@@ -109,7 +111,21 @@ function pathCondition(settings: Settings, { files, clock }: Ports): Condition {
   };
 }
 
-async function observe(path: string, settings: Settings, files: Files): Promise<Observation> {
+type Reader = Pick<Files, 'list' | 'type' | 'read'>;
+
+function notifyingReader(files: Files, onAnswer: () => void): Reader {
+  const notify = <Answer>(answer: Answer): Answer => {
+    onAnswer();
+    return answer;
+  };
+  return {
+    list: path => files.list(path).then(notify),
+    type: path => files.type(path).then(notify),
+    read: (...args) => files.read(...args).then(notify),
+  };
+}
+
+async function observe(path: string, settings: Settings, files: Reader): Promise<Observation> {
   const { absent, type, contains } = settings;
   const found = await files.type(path);
   if (found === undefined) return absent ? met(`${path} does not exist`) : unmet(`${path} does not exist`);
@@ -152,7 +168,7 @@ interface Paths {
 
 type Observe = (path: string) => Promise<Observation>;
 
-export function pathsOf(pattern: string, count: number | undefined, files: Files, observe: Observe): Paths {
+export function pathsOf(pattern: string, count: number | undefined, files: Reader, observe: Observe): Paths {
   const checkOne = (path: string) => observe(path).catch(asUnknown(`${path} cannot be checked`));
   if (count === undefined)
     return { look: () => checkOne(pattern), watchEach: (watchOne, signal) => watchOne(pattern, signal) };

@@ -4,6 +4,10 @@ import type { Milliseconds } from './duration.ts';
 
 export const timedOut: unique symbol = Symbol('timed out');
 
+interface Sleeper {
+  sleep(duration: Milliseconds, signal: AbortSignal): Promise<void>;
+}
+
 /** One reason serves all timers, because each new error would cost a stack trace. */
 const settled = new Error('settled');
 
@@ -14,7 +18,7 @@ const settled = new Error('settled');
 export async function within<T>(
   promise: Promise<T>,
   limit: Milliseconds,
-  clock: { sleep(duration: Milliseconds, signal: AbortSignal): Promise<void> },
+  clock: Sleeper,
   signal: AbortSignal,
 ): Promise<T | typeof timedOut> {
   // After a timeout or abort nobody awaits `promise`, so a later rejection would be unhandled and end the process.
@@ -39,10 +43,24 @@ export async function within<T>(
   }
 }
 
+/** Like `within`, but `limit` counts from the latest progress, so that slow work is not taken for work that hangs. */
+export async function unlessStalled<T>(
+  promise: Promise<T>,
+  { limit, progressAt }: { readonly limit: Milliseconds; readonly progressAt: () => Milliseconds },
+  clock: Sleeper & { now(): Milliseconds },
+  signal: AbortSignal,
+): Promise<T | typeof timedOut> {
+  for (let remaining = limit; remaining > 0; remaining = Math.floor(progressAt() + limit - clock.now())) {
+    const result = await within(promise, remaining, clock, signal);
+    if (result !== timedOut) return result;
+  }
+  return timedOut;
+}
+
 export interface OneAtATime {
   (): void;
-  /** Resolves once the wrapped function is not running and no further call of it is pending. */
-  idle(): Promise<void>;
+  /** Resolves once the wrapped function has served the triggers so far. Later ones may never stop, so they do not count. */
+  served(): Promise<void>;
 }
 
 /**
@@ -52,13 +70,16 @@ export interface OneAtATime {
 export function oneAtATime(work: () => Promise<void>): OneAtATime {
   const state = { running: false, wanted: false };
   let current = Promise.resolve();
+  let latestCall = Promise.withResolvers<undefined>();
 
   const run = async (): Promise<void> => {
     state.running = true;
     try {
       while (state.wanted) {
         state.wanted = false;
+        const { resolve } = latestCall;
         await work();
+        resolve(undefined);
       }
     } finally {
       state.running = false;
@@ -66,10 +87,11 @@ export function oneAtATime(work: () => Promise<void>): OneAtATime {
   };
 
   const demand = () => {
+    if (!state.wanted) latestCall = Promise.withResolvers();
     state.wanted = true;
     if (!state.running) current = run();
   };
-  return Object.assign(demand, { idle: () => current });
+  return Object.assign(demand, { served: () => Promise.race([current, latestCall.promise]) });
 }
 
 /**
@@ -78,7 +100,7 @@ export function oneAtATime(work: () => Promise<void>): OneAtATime {
  */
 export async function lookAgain(work: OneAtATime | undefined): Promise<void> {
   work?.();
-  await work?.idle();
+  await work?.served();
 }
 
 /**

@@ -13,6 +13,7 @@ function setUp(backing: Backing) {
   const serve = async (where: string, paths: readonly string[]): Promise<string[]> => {
     calls.push(`${where} ${paths.join(' ')}`);
     if (paths[0]?.startsWith('/dead')) await recovery.promise;
+    if (paths[0]?.startsWith('/slow')) await clock.sleep(1000, new AbortController().signal);
     return [...paths];
   };
   const call: FileCall<string> = {
@@ -62,4 +63,10 @@ test('dead disks hold one thread in all', async () => {
   void ask('dead2', 'a');
   expect(await clock.run(ask('var', 'a'))).toBe('/var/a');
   expect(calls).toEqual(['thread /dead1/a', 'child /dead2/a', 'child /var/a']);
+});
+
+test.each(['disk', 'remote'] as const)('a long queue of a %s mount that answers is no hang', async backing => {
+  const { clock, ask } = setUp(backing);
+  const answers = await clock.run(Promise.all(Array.from({ length: 60 }, (_, number) => ask('slow', String(number)))));
+  expect(answers.at(-1)).toBe('/slow/59');
 });

@@ -102,6 +102,33 @@ describe('path', () => {
     recorder.abort.abort();
   });
 
+  it('waits for a pattern as long as its matches keep answering', async () => {
+    const world = createWorld();
+    const { signal } = new AbortController();
+    for (const name of ['a', 'b', 'c']) world.files.put(`/nas/${name}`);
+    let delay = 0;
+    const type = (): Promise<'file'> => world.clock.sleep((delay += 4000), signal).then(() => 'file');
+    const pattern = specOf('path', { path: '/nas/*', absent: false, type: undefined, count: 3 });
+    const condition = conditionOf(pattern, polling, { ...world, files: { ...world.files, type } });
+    expect((await world.clock.run(condition.look(signal))).status).toBe('met');
+  });
+
+  it('catches up before a start even if each check outlasts the next poll', async () => {
+    const world = createWorld();
+    const type = (): Promise<'block'> => world.clock.sleep(3000, new AbortController().signal).then(() => 'block');
+    const condition = conditionOf(spec, polling, { ...world, files: { ...world.files, type } });
+    const began = world.clock.now();
+    const recorder = await record(condition, world);
+    let caughtUpAfter = 0;
+    void condition.catchUp?.().then(() => (caughtUpAfter = world.clock.now() - began));
+    for (let poll = 0; poll < 10; poll += 1) {
+      world.files.put(path);
+      await world.clock.advance(2000);
+    }
+    expect(caughtUpAfter).toBe(6000);
+    recorder.abort.abort();
+  });
+
   it('follows links, and sees when what they point at goes away', async () => {
     const world = createWorld();
     world.files.put('/dev/dm-0', { type: 'block' });
