@@ -4,12 +4,19 @@
  */
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { ignoreAbort, scope, untilAborted } from '../lib/async.ts';
+import { scope, untilAborted } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { systemClock } from './clock.ts';
 import { hostCommands } from './commands.ts';
 
-type Family = 0 | 4 | 6;
+interface Query {
+  readonly name: string;
+  readonly family: 0 | 4 | 6;
+  /** The flags of getaddrinfo. */
+  readonly hints?: number;
+}
+
 type Answer = readonly string[] | Error;
 type Waiter = (answer: Answer) => void;
 
@@ -31,31 +38,31 @@ const surelyRunning = 2;
 const threadPatience: Milliseconds = 250;
 
 /** Rejects with the error of getaddrinfo, or with the reason of the signal. */
-export async function findAddresses(name: string, family: Family, signal: AbortSignal): Promise<readonly string[]> {
-  const answer = await findAnswer(name, family, signal);
+export async function findAddresses(query: Query, signal: AbortSignal): Promise<readonly string[]> {
+  const answer = await findAnswer(query, signal);
   if (answer instanceof Error) throw answer;
   return answer;
 }
 
-async function findAnswer(name: string, family: Family, signal: AbortSignal): Promise<Answer> {
-  const key = `${family} ${name}`;
+async function findAnswer(query: Query, signal: AbortSignal): Promise<Answer> {
+  const key = `${query.family} ${query.hints ?? 0} ${query.name}`;
   const cached = slow.get(key);
   const age = cached ? performance.now() - cached.at : Infinity;
   const limit = cached?.answer instanceof Error ? servesFor.missing : servesFor.found;
   if (cached && age < limit / 2) return cached.answer;
 
-  const waiters = running.get(key) ?? startLookup(key, name, family);
+  const waiters = running.get(key) ?? startLookup(key, query);
   if (cached && age < limit) return cached.answer;
 
   using waiting = scope();
   const { promise, resolve } = Promise.withResolvers<Answer>();
   waiters.add(resolve);
   const mayLackThread = [...running.keys()].indexOf(key) >= surelyRunning;
-  if (mayLackThread) askGetent(name, family, resolve, waiting.signal).catch(ignoreAbort(waiting.signal));
+  if (mayLackThread) askGetent(query, resolve, waiting.signal).catch(logError);
   return await untilAborted(promise, signal).finally(() => waiters.delete(resolve));
 }
 
-function startLookup(key: string, name: string, family: Family): Set<Waiter> {
+function startLookup(key: string, { name, family, hints = 0 }: Query): Set<Waiter> {
   const waiters = new Set<Waiter>();
   const began = performance.now();
   const finish: Waiter = answer => {
@@ -66,7 +73,7 @@ function startLookup(key: string, name: string, family: Family): Set<Waiter> {
     for (const waiter of waiters) waiter(answer);
   };
 
-  lookup(name, { all: true, order: 'verbatim', family }).then(
+  lookup(name, { all: true, order: 'verbatim', family, hints }).then(
     found => finish([...new Set(found.map(({ address }) => address))]),
     (error: unknown) => finish(error as Error),
   );
@@ -78,7 +85,7 @@ function startLookup(key: string, name: string, family: Family): Set<Waiter> {
  * Overtakes the names that hang, with the same lookup in a child process. Only addresses count, because getent does not
  * say whether a name is unknown or its server is silent.
  */
-async function askGetent(name: string, family: Family, waiter: Waiter, signal: AbortSignal): Promise<void> {
+async function askGetent({ name, family }: Query, waiter: Waiter, signal: AbortSignal): Promise<void> {
   await systemClock.sleep(threadPatience, signal);
   const { stdout } = await hostCommands.run(['getent', '--', 'ahosts', name], { timeout: Infinity, signal });
   const addresses = [...new Set(stdout.match(/^\S+/gm))].filter(address => family === 0 || isIP(address) === family);

@@ -195,7 +195,7 @@ async function resolveName({ name, type, server }: NameQuery, signal: AbortSigna
 
 export async function lookUp(name: string, family: 0 | 4 | 6, signal: AbortSignal): Promise<NameAnswer> {
   try {
-    return { answers: await findAddresses(name, family, signal) };
+    return { answers: await findAddresses({ name, family }, signal) };
   } catch (error) {
     return error === signal.reason ? silentServer : failureOf(error);
   }
@@ -203,13 +203,13 @@ export async function lookUp(name: string, family: 0 | 4 | 6, signal: AbortSigna
 
 /** Replaces the lookup of Node's HTTP client, which would queue another call of getaddrinfo with each request. */
 function lookupUntil(signal: AbortSignal): LookupFunction {
-  return (name, { all }, callback) => {
+  return (name, { all, hints = 0 }, callback) => {
     const answer = (addresses: readonly string[]): void => {
       const [first = ''] = addresses;
       const records = addresses.map(address => ({ address, family: isIP(address) }));
       callback(null, all ? records : first, isIP(first));
     };
-    findAddresses(name, 0, signal).then(answer, (error: unknown) => callback(error as Error, []));
+    findAddresses({ name, family: 0, hints }, signal).then(answer, (error: unknown) => callback(error as Error, []));
   };
 }
 

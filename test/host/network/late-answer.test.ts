@@ -1,3 +1,4 @@
+import { ADDRCONFIG } from 'node:dns';
 import { lookup } from 'node:dns/promises';
 import { afterAll, afterEach, expect, test, vi } from 'vitest';
 
@@ -5,7 +6,7 @@ vi.mock(import('node:dns/promises'), async original => ({ ...(await original()),
 
 // Files share what they have loaded: this one needs its own, and leaves none of it to others.
 vi.resetModules();
-const { lookUp } = await import('../../../src/host/network.ts');
+const { hostNetwork, lookUp } = await import('../../../src/host/network.ts');
 afterAll(() => {
   vi.doUnmock('node:dns/promises');
   vi.resetModules();
@@ -39,4 +40,10 @@ test('an answer that takes longer than anybody waits serves the next looks, whil
   expect(calls).toHaveLength(3);
   await answer('10.9.0.7');
   expect(await next).toEqual({ answers: ['10.9.0.7'] });
+});
+
+test('an HTTP request asks only for the address families that this node has', async () => {
+  vi.mocked(lookup).mockRejectedValue(new Error('unknown name'));
+  await hostNetwork.getLocal({ host: 'web.test', tlsPort: 2224 }, '/', 60_000, new AbortController().signal);
+  expect(lookup).toHaveBeenLastCalledWith('web.test', expect.objectContaining({ hints: ADDRCONFIG }));
 });
