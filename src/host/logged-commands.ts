@@ -2,6 +2,7 @@
 import { debug, startDebugTimer } from '../lib/debug-log.ts';
 import { redactWords } from '../lib/redact.ts';
 import type { CommandResult, Commands } from '../ports.ts';
+import { hideKeys } from './stuck-processes.ts';
 
 export function withDebugLog(commands: Commands): Commands {
   return {
@@ -18,7 +19,7 @@ export async function logProgram<Result>(
   run: () => Promise<Result>,
   describe: (result: Result) => string,
 ): Promise<Result> {
-  const name = (): string => `program \`${redactWords(argv).join(' ')}\``;
+  const name = (): string => `program \`${hideKeys(redactWords(argv).join(' '))}\``;
   debug(() => `${name()}: started`);
   const logEnd = startDebugTimer(name);
   try {

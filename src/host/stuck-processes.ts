@@ -25,6 +25,11 @@ export function unitPrefix(key: string): string {
   return `muster-look-${key}-`;
 }
 
+/** A key is a digest of a command's arguments, so it would let a reader test guesses of a password. */
+export function hideKeys(text: string): string {
+  return text.replaceAll(new RegExp(unitPrefix('[0-9a-f]{8}'), 'g'), unitPrefix('*'));
+}
+
 export function hasStuckProcess(key: string): boolean {
   if (survivors.get(key)?.some(isStuck)) return true;
   survivors.delete(key);
