@@ -9,7 +9,7 @@ import { endChildren } from './host/commands.ts';
 import { isChildMuster, serveParent } from './host/child-muster.ts';
 import { createSystem } from './host/system.ts';
 import { unblockedOutput, type Output } from './host/unblocked-output.ts';
-import { setDebugOutput } from './lib/debug-log.ts';
+import { logError, setDebugOutput } from './lib/debug-log.ts';
 import { labelled } from './messages/catalogue.ts';
 
 /**
@@ -56,7 +56,9 @@ export async function runProcess(): Promise<void> {
     return context.system.identity().trigger === 'boot' ? restartStatus : 1;
   });
 
-  await endChildren();
+  // Node would report success if its event loop ran empty during the next steps.
+  process.exitCode = exitCode;
+  await endChildren().catch(logError);
   // muster flushes its output and then exits explicitly, because a handle that was left open must not hold up a boot.
   await progress?.drained();
   const end = () => process.stderr.write('', () => exit(written ? exitCode : exitCode || 1));
