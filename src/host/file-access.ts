@@ -1,14 +1,14 @@
 /** Finds the mount that a path leads to, and hands the call to the queue of that mount. */
 import { constants } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { logError } from '../lib/debug-log.ts';
 import { systemClock } from './clock.ts';
 import { runFileTool } from './commands.ts';
-import { codeOf } from './error-code.ts';
+import { codeOf, isAbsence } from './error-code.ts';
 import { lstat, readlink, statfs, type FileCall, type RunTool } from './file-calls.ts';
 import { followPath } from './follow-path.ts';
 import { callTimeout, MountQueues, noAnswerFrom } from './mount-queue.ts';
 import { currentMounts, isSystemPath, mountOf, type Mount } from './mounts.ts';
-import { systemLinkTarget } from './system-links.ts';
 
 const queues = new MountQueues(systemClock, toolsOf);
 
@@ -17,7 +17,7 @@ export async function access<Value>(call: FileCall<Value>, path: string): Promis
   if (!mayHang(path)) return call.inProcess(path);
   const mount = mountOf(await locate(path));
   // Unlike the stat of Node, that of coreutils would describe the empty mount point. statfs triggers the mount.
-  if (mount.type === 'autofs') await queues.run(mount, statfs, path);
+  if (mount.type === 'autofs') await queues.run(mount, statfs, path).catch(rethrowTimeout);
   return queues.run(mount, call, path);
 }
 
@@ -38,13 +38,8 @@ export function accessResolved<Value>(call: FileCall<Value>, path: string): Prom
  */
 export async function ensureResponsive(path: string): Promise<void> {
   if (!mayHang(path)) return;
-  try {
-    const resolved = await locate(path);
-    if (mountOf(resolved).backing === 'remote') await accessResolved(statfs, resolved);
-  } catch (error) {
-    const hasAnswered = !['', 'ETIMEDOUT'].includes(codeOf(error));
-    if (!hasAnswered) throw error;
-  }
+  const resolved = await locate(path);
+  if (mountOf(resolved).backing === 'remote') await accessResolved(statfs, resolved).catch(rethrowTimeout);
 }
 
 /** Returns the target of a link whose folder is resolved already, or an empty text if the path is no link. */
@@ -59,20 +54,36 @@ function mayHang(path: string): boolean {
 }
 
 /**
- * Resolves one name at a time, so that a link to a dead mount does not block the mount that holds the link. It ends
- * early where the call itself will fail too, so that the error names the whole path.
+ * Resolves one name at a time, so that a link to a dead mount does not block the mount that holds the link. This only
+ * chooses the queue. The answer is left to the call, because the kernel may find a path that this walk does not.
  */
 async function locate(path: string): Promise<string> {
   let reached = '/';
   try {
-    return await followPath(path, async next => {
+    return await followPath(path, next => {
       reached = next;
-      return mountOf(next).backing === 'system' ? systemLinkTarget(next) : linkTarget(next);
+      return sharedLinkTarget(next);
     });
   } catch (error) {
-    if (codeOf(error) !== 'EACCES') throw error;
+    rethrowTimeout(error);
     return reached;
   }
+}
+
+const runningLinkReads = new Map<string, Promise<string>>();
+
+/** Simultaneous callers share a call, because the matches of a pattern all have the same folders. */
+function sharedLinkTarget(path: string): Promise<string> {
+  if (isSystemPath(path)) return Promise.resolve('');
+  const key = `${mountOf(path).id} ${path}`;
+  const target = runningLinkReads.get(key) ?? linkTarget(path).finally(() => runningLinkReads.delete(key));
+  runningLinkReads.set(key, target);
+  return target;
+}
+
+function rethrowTimeout(error: unknown): void {
+  if (codeOf(error) === 'ETIMEDOUT') throw error;
+  if (!isAbsence(error)) logError(error);
 }
 
 export function toolsOf(mount: Mount): RunTool {

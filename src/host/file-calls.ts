@@ -29,11 +29,11 @@ export const readlink = loopedCall(path => fs.readlink(path), 'readlink -vn -- "
 
 export const realpath = loopedCall(path => fs.realpath(path), 'readlink -evn -- "$path"', String);
 
-/** The ls of RHEL 8 cannot end names with a NUL, so this call takes find. */
+/** The ls of RHEL 8 cannot end names with a NUL, so this call takes find. Node sorts the names too. */
 export const readdir = loopedCall(
   path => fs.readdir(path),
-  'find "$path/." -mindepth 1 -maxdepth 1 -printf "%f\\0"',
-  output => String(output).split('\0').slice(0, -1),
+  'find "$path/." -ignore_readdir_race -mindepth 1 -maxdepth 1 -printf "%f\\0"',
+  output => String(output).split('\0').slice(0, -1).sort(),
 );
 
 export const statfs = loopedCall<Usage>(

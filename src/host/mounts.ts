@@ -5,7 +5,7 @@ import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 
 /**
- * `system` is memory or the root file system, without which nothing runs anyway. `disk` is any other local file system.
+ * `system` is memory, or a file system without which no program runs anyway. `disk` is any other local file system.
  * `remote` depends on a server or a daemon, which muster also assumes of every type that it does not know.
  */
 export type Backing = 'system' | 'disk' | 'remote';
@@ -22,27 +22,34 @@ export interface Mount {
 
 const memoryTypes = new Set(['tmpfs', 'ramfs', 'hugetlbfs', 'nsfs', 'rpc_pipefs', 'proc', 'sysfs', 'devtmpfs']);
 const diskTypes = new Set('ext2 ext3 ext4 xfs btrfs zfs f2fs jfs vfat exfat squashfs erofs iso9660 overlay'.split(' '));
-const root: Mount = { path: '/', type: '', backing: 'system', id: '', isIndirect: false };
+const essentialPaths = new Set(['/', '/usr', '/etc']);
+/** The table of a chroot may lack the root file system. */
+const unlistedRoot: Mount = { path: '/', type: '', backing: 'system', id: '', isIndirect: false };
 
 /** True for the folders of the kernel, of systemd and of muster, which never lead to a server. */
 export function isSystemPath(path: string): boolean {
   return /^\/(proc|sys|dev(?!\/shm\/)|run\/(muster|systemd))(\/|$)/.test(path);
 }
 
-/** Parses mountinfo, and leaves out the root file system. */
+/** True if other machines may write there. That can also be so for the root file system. */
+export function mayBeShared({ type }: Mount): boolean {
+  return !memoryTypes.has(type) && !diskTypes.has(type);
+}
+
+/** Parses mountinfo. */
 export function parseMounts(table: string): Mount[] {
   return table.split('\n').flatMap(line => {
     const [mount = '', fileSystem = ''] = line.split(' - ');
-    const [, , id = '', , escapedPath = '/'] = mount.split(' ');
+    const [, , id = '', , escapedPath = ''] = mount.split(' ');
     const [type = '', , options = ''] = fileSystem.split(' ');
     const path = unescapeOctal(escapedPath);
-    if (path === '/') return [];
+    if (path === '') return [];
     return [{ path, type, id, backing: backingOf(path, type), isIndirect: options.split(',').includes('indirect') }];
   });
 }
 
 function backingOf(path: string, type: string): Backing {
-  if (memoryTypes.has(type) || isSystemPath(path)) return 'system';
+  if (memoryTypes.has(type) || essentialPaths.has(path) || isSystemPath(path)) return 'system';
   return diskTypes.has(type) ? 'disk' : 'remote';
 }
 
@@ -73,7 +80,7 @@ function readTable(): string {
 /** Returns the mount that holds `path`, whose folders must not be symbolic links. */
 export function mountOf(path: string, mounts = currentMounts()): Mount {
   const crossed = mounts.filter(mount => path.startsWith(mount.path) && (path[mount.path.length] ?? '/') === '/');
-  const mount = crossed.at(-1) ?? root;
+  const mount = crossed.at(-1) ?? mounts.findLast(listed => listed.path === '/') ?? unlistedRoot;
   if (mount.isIndirect) {
     const [, name = ''] = path.slice(mount.path.length).split('/');
     return { ...mount, id: `${mount.id}/${name}` };

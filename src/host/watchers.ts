@@ -10,7 +10,7 @@ import { isAbsence } from './error-code.ts';
 import { accessResolved, linkTarget } from './file-access.ts';
 import { stat } from './file-calls.ts';
 import { followPath } from './follow-path.ts';
-import { forgetMounts, mountOf } from './mounts.ts';
+import { forgetMounts, mayBeShared, mountOf } from './mounts.ts';
 
 /** inotify misses the changes that the kernel makes in these file systems, so muster polls paths on them. */
 const kernelTypes: ReadonlySet<string> = new Set(['sysfs', 'proc', 'cgroup', 'cgroup2']);
@@ -63,13 +63,13 @@ export function createPathWatcher(mounts: MountWatcher, pollInterval = 2000): Fi
 
     async function arm(folder: string, name: string): Promise<void> {
       const { ino } = await accessResolved(stat, folder);
-      const { id, type, backing } = mountOf(folder);
+      const mount = mountOf(folder);
       // muster identifies an inotify watch by the folder's inode and path, because a folder that was replaced or
       // mounted over needs a new watch.
-      const key = `${id}:${ino}:${folder}:${name}`;
+      const key = `${mount.id}:${ino}:${folder}:${name}`;
       way.keys.add(key);
-      const isSilent = backing === 'remote' || kernelTypes.has(type);
-      way.isSilent ||= isSilent;
+      const isSilent = mount.backing === 'remote' || kernelTypes.has(mount.type);
+      way.isSilent ||= isSilent || mayBeShared(mount);
       if (isSilent || isAborted() || watchers.has(key)) return;
       const watcher = watchFolder(folder, (_event, about) => {
         if (about === basename(folder)) {

@@ -45,7 +45,7 @@ test.each([
   ['lstat', () => expectSameResults(lstat, fields)],
   ['readlink', () => expectSameResults(readlink, String, ['link', 'dangling', 'missing'])],
   ['realpath', () => expectSameResults(realpath, String)],
-  ['readdir', () => expectSameResults(readdir, names => names.toSorted())],
+  ['readdir', () => expectSameResults(readdir, names => names)],
   ['statfs', () => expectSameResults(statfs, ({ bsize, blocks }) => [bsize, blocks])],
   ['read without a limit', () => expectSameResults(readUpTo(Infinity), bytes => [...bytes])],
   ['read', () => expectSameResults(readUpTo(5), bytes => [...bytes])],

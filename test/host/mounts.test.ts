@@ -13,11 +13,15 @@ const mounts = parseMounts(String.raw`2 1 0:2 / /run rw - tmpfs tmpfs rw
 10 9 8:10 / /boot rw - vfat /dev/sda10 rw
 11 1 0:11 / /proc/sys/fs/binfmt_misc rw - autofs systemd-1 rw,direct
 12 1 0:12 / /new rw - newfs none rw
+13 1 0:13 / /usr ro - nfs4 nas:/usr ro
+14 13 0:14 / /usr/local ro - nfs4 nas:/local ro
 `);
 
 test.each([
-  ['/etc/hosts', 'system', ''],
-  ['/nasty', 'system', ''],
+  ['/etc/hosts', 'system', '0:1'],
+  ['/nasty', 'system', '0:1'],
+  ['/usr/sbin/corosync', 'system', '0:13'],
+  ['/usr/local/bin', 'remote', '0:14'],
   ['/run/ready', 'system', '0:2'],
   ['/srv/my data/ready', 'disk', '8:3'],
   ['/nas', 'remote', '0:5'],
