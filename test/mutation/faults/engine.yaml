@@ -416,7 +416,7 @@ src/engine/run.ts:
   run-not-over:
     test: test/engine/run/shutdown.test.ts
     means: watches of units outlive the run
-    code: finished.abort(new Error('the run is over'));
+    code: finished.abort();
     becomes: ''
   findings-not-awaited:
     test: test/engine/ending/ending.test.ts

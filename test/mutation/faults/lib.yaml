@@ -2,7 +2,7 @@ src/lib/async.ts:
   test: test/engine/context/waits.test.ts
   timer-not-cleared:
     means: the program lives on until the last timeout, long after its report
-    code: timer.abort(new Error('settled'));
+    code: timer.abort(settled);
     becomes: ''
   abort-not-heard:
     means: an order to stop is heard only at the end of a start

@@ -48,7 +48,7 @@ export const properties = [
 
 /** Verbs and options. An older systemd refuses a command with an unknown one, so these are all known to 239. */
 export const commands: Readonly<Record<string, readonly string[]>> = {
-  busctl: words('list'),
+  busctl: words('call list'),
   coredumpctl: words('info'),
   journalctl: words(`
     -p -t -1 -b -e -k -u --boot --dmesg --grep --identifier --lines --list-boots --no-pager --output --quiet --since --unit --until --vacuum-size
