@@ -1,21 +1,14 @@
 /**
  * At boot, systemd queues the start jobs of the cluster's units behind muster-gate.service. muster lets them run once
  * the prerequisites are met. If the boot must not wait any longer, muster parks them: it takes the jobs off the queue,
- * and those units start with the cluster. decide-gate.ts has the states and decides, and this file acts.
+ * and those units start with the cluster. decide-gate.ts decides, gated-jobs.ts parks, and this file runs the loop.
  */
-import {
-  isOwn,
-  jobsBehindTheGate,
-  unitsBehindTheGate,
-  type JobGraph,
-  type QueuedUnit,
-} from '../gate/behind-the-gate.ts';
+import { isOwn } from '../gate/behind-the-gate.ts';
 import { releaseNeeded } from '../gate/needed-units.ts';
-import { openGate, park, passGate } from '../gate/parking.ts';
-import { gateUnit, requestedTarget, waitingTarget } from '../gate/units.ts';
+import { openGate, passGate } from '../gate/parking.ts';
+import { gateUnit, requestedTarget } from '../gate/units.ts';
 import { WaitingUnits } from '../gate/waiting-units.ts';
 import { clusterDaemons, type Services } from '../cluster/units.ts';
-import { awaitedUnits } from '../config/prerequisite-units.ts';
 import { ignoreAbort, untilAborted } from '../lib/async.ts';
 import { debug, logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -35,14 +28,8 @@ import {
 import { decideGate, type GateAction, type GateState } from './decide-gate.ts';
 import type { Doom } from './doomed-start.ts';
 import { EndedBoot } from './ended-boot.ts';
-import {
-  comesBeforeDaemons,
-  hasOnlyDaemons,
-  isStackInOrder,
-  laterServicesToPark,
-  letPass,
-  maySkipCorosync,
-} from './turns.ts';
+import { GatedJobs } from './gated-jobs.ts';
+import { comesBeforeDaemons, hasOnlyDaemons, letPass } from './turns.ts';
 
 /** No signal says which jobs wait for the gate, so muster asks this often while it is shut. */
 const checkEvery: Milliseconds = 500;
@@ -65,17 +52,13 @@ export class BootQueue {
   readonly #context: RunContext;
   readonly #changes = new Wakeup();
   readonly #waiting: WaitingUnits;
+  readonly #gated: GatedJobs;
   readonly #ended: EndedBoot;
   /** The queued jobs of services, which muster follows because a request would pull their dependencies in again. */
   readonly #jobs = new Map<string, Promise<Job>>();
   /** The latest operation on systemd's job queue. Each operation waits for the one before, so that no two overlap. */
   #latest: Promise<unknown> = Promise.resolve();
   #phase: RunPhase = { is: 'waiting' };
-  /** The jobs behind the gate at the latest check. */
-  #graph: JobGraph = new Map();
-  /** The first reading of those jobs, until their units are listed. It takes a call for each job, so it is shared. */
-  #firstGraph: Promise<JobGraph> | undefined;
-  #parkedAt: Milliseconds | undefined;
   #isLateStartPrepared = false;
   #hasStoppedStack = false;
   /** The time at which muster has to check again whether parked units should start without the cluster. */
@@ -86,38 +69,24 @@ export class BootQueue {
     this.bootWait = new BootWait(context);
     this.#ended = new EndedBoot(context, this.bootWait);
     this.#waiting = new WaitingUnits(context.ports);
+    this.#gated = new GatedJobs(context, this.bootWait, this.#waiting);
   }
 
   /** Begins to watch the jobs behind the gate until the run is over. Call this once the gate's state is known. */
   begin(): void {
     if (!this.#isInUse) return;
-    const { unitStates, config, ports } = this.#context;
+    const { unitStates, config } = this.#context;
     const earlier = unitsOf(config).filter(unit => comesBeforeDaemons(unit, config));
     for (const unit of [gateUnit, ...earlier, ...daemonsOf(config)])
       unitStates.onChange(unit, () => this.#changes.poke());
-    if (isGateShut(this.#context)) {
-      this.#firstGraph = jobsBehindTheGate(ports.systemd);
-      this.#inBackground(this.#firstGraph);
-    }
+    if (isGateShut(this.#context)) this.#inBackground(this.#gated.beginFirstReading());
     this.#inBackground(unitStates.follow([requestedTarget]));
     this.#inBackground(this.#inTurn(() => this.#waiting.load()));
     this.#inBackground(this.#watchGate());
   }
 
-  /**
-   * Returns the units whose jobs wait for the gate at any moment. muster must not wait for them, even if they are
-   * ordered before the cluster. It does wait for a gate that is ending, because that may be parking the jobs.
-   */
-  async unitsHeldBack(): Promise<Pick<ReadonlySet<string>, 'has'>> {
-    const { unitStates } = this.#context;
-    const isUnread = isGateShut(this.#context) && this.#graph.size === 0;
-    const atFirst = isUnread ? await this.#readGraph() : this.#graph;
-    return {
-      has: unit => {
-        if (unit === gateUnit) return unitStates.get(gateUnit)?.activeState !== 'deactivating';
-        return this.#graph.has(unit) || atFirst.has(unit);
-      },
-    };
+  unitsHeldBack(): Promise<Pick<ReadonlySet<string>, 'has'>> {
+    return this.#gated.unitsHeldBack();
   }
 
   /** Why muster has let the jobs of the boot run. It is undefined if the gate was open already. */
@@ -140,7 +109,7 @@ export class BootQueue {
   get keptBoot(): KeptBoot | undefined {
     if (!this.bootWait.isListening) return undefined;
     const delayed = this.#waiting.all.filter(({ role }) => role === 'beyond').map(({ unit }) => unit);
-    return { delayed, parkedAt: this.#parkedAt };
+    return { delayed, parkedAt: this.#gated.parkedAt };
   }
 
   /** Enters a wait for prerequisites, which may need a parked unit. */
@@ -221,12 +190,11 @@ export class BootQueue {
     if (this.#phase.is === 'passing') this.#phase = { is: 'waiting' };
     await this.#inTurn(async () => {
       const stack = stackOf(this.#context);
-      const graph = stack === 'down' ? await this.#updateJobs() : new Map();
+      const graph = stack === 'down' ? await this.#gated.update() : new Map();
       if (graph.size > 0) {
         await this.bootWait.loadRecord();
         await this.#act(willRestart ? decideGate(await this.bootWait.readStateAtExit(graph)) : 'park');
-        const areStillQueued = this.#graph.size > 0;
-        if (areStillQueued) return this.#prepareLateStart();
+        if (this.#gated.areQueued) return this.#prepareLateStart();
       }
       if (stack !== 'running') await this.#waiting.leaveToNextStart();
       if (stack === 'down') await this.#carryOnParked();
@@ -295,7 +263,7 @@ export class BootQueue {
 
     for (;;) {
       try {
-        await this.#inTurn(() => this.#step().finally(() => (this.#firstGraph = undefined)));
+        await this.#inTurn(() => this.#step().finally(() => this.#gated.forgetFirstReading()));
       } catch (error) {
         ignoreSystemdError(error);
         this.#reviewAt = clock.now() + checkEvery;
@@ -328,7 +296,7 @@ export class BootQueue {
   async #advanceWait(): Promise<GateState> {
     // The fallback or a removal of muster may park the jobs, and muster has to carry on from there.
     this.#reviewAt = 0;
-    const graph = await this.#updateJobs();
+    const graph = await this.#gated.update();
     if (graph.size === 0) return { is: 'ending' };
     const passing = this.#passing;
     const isBlocked = passing !== undefined && !(await letPass(passing, graph, this.#context.ports.systemd));
@@ -359,9 +327,9 @@ export class BootQueue {
         wakeup.poke();
         return;
       case 'park':
-        return this.#endBoot(this.#graph);
+        return this.#endBoot();
       case 'reopen':
-        return this.#reopen();
+        return this.#gated.reopen();
       case 'stop-gate':
         await openGate(ports);
         return this.#reviewParked();
@@ -373,7 +341,7 @@ export class BootQueue {
   async #listenOrPark(): Promise<void> {
     await this.#prepareForRequest();
     await this.bootWait.listen();
-    if (!this.bootWait.isListening && !this.#isStarting) await this.#endBoot(this.#graph);
+    if (!this.bootWait.isListening && !this.#isStarting) await this.#endBoot();
   }
 
   async #prepareForRequest(): Promise<void> {
@@ -385,40 +353,14 @@ export class BootQueue {
     if (this.#context.ports.clock.now() >= this.#reviewAt) await this.#carryOnParked();
   }
 
-  /** Opens a gate that has shut again although muster is already starting the cluster. */
-  async #reopen(): Promise<void> {
-    const graph = await this.#updateJobs();
-    if (graph.size === 0) return;
-    await this.#parkOutOfTurn(graph);
-    await openGate(this.#context.ports);
-  }
-
-  #readGraph(): Promise<JobGraph> {
-    return this.#firstGraph ?? jobsBehindTheGate(this.#context.ports.systemd);
-  }
-
-  /** Reads the jobs behind the gate, and brings the list of waiting units up to date if they have changed. */
-  async #updateJobs(): Promise<JobGraph> {
-    const { wakeup } = this.#context;
-    const graph = await this.#readGraph();
-    const isSame = graph.size === this.#graph.size && [...graph.keys()].every(unit => this.#graph.has(unit));
-    if (graph.size > 0 && !isSame) {
-      await this.#waiting.reviewStops();
-      await this.#waiting.add(await this.#readQueued(graph), graph);
-      wakeup.poke();
-    }
-    this.#graph = graph;
-    return graph;
-  }
-
   /** Opens the gate for the start of the cluster. It asks systemd nothing before that if no job can be out of turn. */
   async #open(): Promise<void> {
     const { config, ports, unitStates, stop } = this.#context;
     const own = config.services.filter(isOwn).map(({ unit }) => unit);
     let states = own.flatMap(unit => unitStates.get(unit) ?? []);
-    const isKnown = this.#graph.size > 0 && states.every(({ job }) => job?.type === 'start');
+    const isKnown = this.#gated.areQueued && states.every(({ job }) => job?.type === 'start');
     if (isGateShut(this.#context) && !(isKnown && hasOnlyDaemons(this.#context))) {
-      await this.#parkOutOfTurn(await this.#updateJobs());
+      await this.#gated.parkOutOfTurn(await this.#gated.update());
       states = await ports.systemd.list(own);
     }
 
@@ -432,6 +374,7 @@ export class BootQueue {
       // Do not wait for the answer. corosync could start meanwhile, and muster would think that somebody else did that.
       this.#inBackground(passGate(gate.job.id, ports));
       this.#inBackground(this.#inTurn(() => this.#waiting.reviewStops()));
+      this.#inBackground(this.#inTurn(() => this.#waiting.reviewBoundUnits()));
     }
     if (areQueued) this.#follow(states);
   }
@@ -445,46 +388,10 @@ export class BootQueue {
     }
   }
 
-  /** Parks the jobs that systemd would run before their turn in muster.yaml. */
-  async #parkOutOfTurn(graph: JobGraph): Promise<void> {
-    const { config, ports, progress } = this.#context;
-    const isUnderWay = this.bootWait.isRequested || clusterDaemons.some(unit => progress.handled.has(unit));
-    if (!isUnderWay && (!isStackInOrder(this.#context, graph) || (await maySkipCorosync(this.#context)))) {
-      await park(await this.#readQueued(graph), ports);
-      return this.#waiting.load();
-    }
-
-    const later = laterServicesToPark(this.#context, graph);
-    if (later.length === 0) return;
-    const services = config.services.filter(({ unit }) => clusterDaemons.includes(unit) || later.includes(unit));
-    const queued = await this.#readQueued(graph, services);
-    await park(
-      queued.filter(entry => !entry.comesWithDaemon && (entry.isLate || later.includes(entry.unit))),
-      ports,
-    );
-  }
-
-  /** Parks all jobs and opens the gate. A request for the cluster that comes meanwhile is not lost. */
-  async #endBoot(graph: JobGraph): Promise<void> {
-    const { config, ports } = this.#context;
+  async #endBoot(): Promise<void> {
     await this.#prepareLateStart();
-    const queued = (await this.#readQueued(graph)).filter(({ unit }) => unit !== this.#passing);
-    const [requested, waiting] = await ports.systemd.list([requestedTarget, waitingTarget]);
-    if (isUp(requested) && (this.bootWait.isListening || !isUp(waiting))) {
-      await this.#waiting.leaveToNextStart();
-      await openGate(ports);
-      this.#graph = new Map();
-      return;
-    }
-
-    const parked = await park(queued, ports);
-    await this.#waiting.load();
-    const hasCancelledRequest = !isUp(requested) && (await ports.systemd.list([requestedTarget])).some(isUp);
-    if (hasCancelledRequest) for (const unit of daemonsOf(config).toReversed()) await ports.systemd.start(unit);
-    this.#parkedAt ??= ports.clock.now();
-    await openGate(ports);
-    await this.bootWait.end();
-    this.#graph = new Map();
+    const parked = await this.#gated.parkAll(this.#passing);
+    if (parked === undefined) return;
     this.#review();
     noteParked(
       this.#context,
@@ -504,14 +411,6 @@ export class BootQueue {
   async #prepareLateStart(): Promise<void> {
     if (this.#isLateStartPrepared) return;
     this.#isLateStartPrepared = await this.#waiting.prepareLateStart({ isStarting: this.#isStarting });
-  }
-
-  async #readQueued(graph: JobGraph, services = this.#context.config.services): Promise<QueuedUnit[]> {
-    const awaited = awaitedUnits(this.#context.config);
-    const found = await unitsBehindTheGate(graph, services, this.#context.ports.systemd);
-    // Never delay a prerequisite's unit until the services of muster.yaml have started. One of those services may wait
-    // for that unit, so neither would start.
-    return found.map(entry => (awaited.has(entry.unit) ? { ...entry, isLate: false } : entry));
   }
 }
 

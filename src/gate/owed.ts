@@ -6,7 +6,7 @@ import { clusterDaemons } from '../cluster/units.ts';
 import type { Ports } from '../ports.ts';
 import { isUp, startersOf, type Systemd, type UnitFacts } from '../systemd/systemd.ts';
 import { whileOneshotsAreSkipped } from './finished-oneshots.ts';
-import { readParked, writeParked, type ParkedUnit } from './parked-list.ts';
+import { isInThisBoot, readParked, writeParked, type ParkedUnit } from './parked-list.ts';
 import { findStops, isUpOrStarting } from './stops.ts';
 
 type OwedPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
@@ -73,7 +73,7 @@ async function isOwed(line: ParkedUnit, systemd: Systemd): Promise<boolean> {
   if (facts.activeState !== 'inactive') return false;
   if (!line.wasQueued) return !(await isFinishedOneshot(facts, systemd));
   // systemd forgets that a unit has run if no other unit pulls it in, and such a unit must not run twice.
-  if (facts.inactiveExitAt > 0 || startersOf(facts).length === 0) return false;
+  if ((await isInThisBoot(facts.inactiveExitAt, systemd)) || startersOf(facts).length === 0) return false;
   return !(await hasTriedWithCluster(facts, systemd));
 }
 
@@ -90,7 +90,7 @@ export function hasFailed({ activeState, inactiveEnterAt, stateChangeAt }: UnitF
 /** A oneshot with RemainAfterExit= has been active, so it is inactive only if a stop has undone its work. */
 async function isFinishedOneshot(facts: UnitFacts, systemd: Systemd): Promise<boolean> {
   if (facts.activeState !== 'inactive' || hasFailed(facts)) return false;
-  if (facts.inactiveEnterAt === 0 || facts.activeEnterAt > 0) return false;
+  if (facts.activeEnterAt > 0 || !(await isInThisBoot(facts.inactiveEnterAt, systemd))) return false;
   return (await systemd.settings(facts.name))?.type === 'oneshot';
 }
 

@@ -4,6 +4,7 @@
  */
 import { clusterDaemons } from '../cluster/units.ts';
 import { logError } from '../lib/debug-log.ts';
+import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { runFolder } from './units.ts';
 
@@ -54,6 +55,11 @@ export async function pathInThisBoot(name: string, { systemd }: ListPorts): Prom
   const id = bootIds.get(systemd) ?? (await systemd.unit('sysinit.target')).invocationId;
   if (id !== '') bootIds.set(systemd, id);
   return `${runFolder}/${name}.${id}`;
+}
+
+/** A unit keeps its times through a soft-reboot, so only those count that follow the last stop of sysinit.target. */
+export async function isInThisBoot(time: Milliseconds, systemd: ListPorts['systemd']): Promise<boolean> {
+  return time > 0 && time > (await systemd.unit('sysinit.target')).inactiveEnterAt;
 }
 
 export function readParked(ports: ListPorts): Promise<ParkedUnit[]> {

@@ -16,6 +16,9 @@ type StandInPorts = Pick<Ports, 'files' | 'systemd'>;
 
 export const standInOf = (unit: string): string => `${standInPrefix}${unit}.target`;
 
+/** Each attempt of muster starts muster-waiting.target again. Its stand-in keeps the time of the first stop. */
+export const firstStopTarget = standInOf(waitingTarget);
+
 /** Returns false if the unit gets none, as with a very long name. */
 export async function startStandIn(unit: string, systemd: Systemd): Promise<boolean> {
   return isUnitName(standInOf(unit)) && (await systemd.startAtOnce(standInOf(unit))) === undefined;
@@ -73,8 +76,10 @@ export async function linkStandIns(watched: readonly string[], { files, systemd 
       `# Written by muster for this boot.\n[Unit]\n${line}\n`,
     );
 
+  if (watched.length > 0) await startStandIn(waitingTarget, systemd);
   for (const unit of await withoutLink(watched, factsOf)) {
     const sources = await findSourceTargets(unit, watched, factsOf);
+    if (sources.includes(waitingTarget)) sources.push(firstStopTarget);
     const ordering = sources.length > 0 ? [write(standInOf(unit), `Before=${sources.join(' ')}`)] : [];
     await settleAll([write(unit, `Wants=${standInOf(unit)}`), ...ordering]);
   }
@@ -99,8 +104,9 @@ export async function findSourceTargets(unit: string, watched: readonly string[]
 }
 
 /** Returns the units whose stop systemd passes on to this one. A start of the cluster brings what a daemon needs. */
-export function stopSourcesOf({ name, requires, bindsTo, requisite, partOf }: UnitFacts): string[] {
-  return isDaemon(name) ? [] : [...requires, ...bindsTo, ...requisite, ...partOf].filter(isWatchable);
+export function stopSourcesOf({ name, requires, bindsTo, requisite, partOf, stopPropagatedFrom }: UnitFacts): string[] {
+  if (isDaemon(name)) return [];
+  return [...requires, ...bindsTo, ...requisite, ...partOf, ...stopPropagatedFrom].filter(canPassStopOn);
 }
 
 /** Returns the units that a request for this one starts too. */
@@ -111,20 +117,36 @@ export function pulledInBy(unit: UnitFacts): string[] {
 
 async function findDependencies(waiting: readonly string[], systemd: Systemd): Promise<string[]> {
   const factsOf = askOnce(systemd);
-  const reached = await reach(waiting, factsOf, unit => [...stopSourcesOf(unit), ...pulledInBy(unit)]);
+  const reached = await reach(waiting, factsOf, unit => [
+    ...stopSourcesOf(unit).filter(isWatchable),
+    ...pulledInBy(unit),
+  ]);
   const dependencies: string[] = [];
   for (const unit of [...reached].filter(name => !waiting.includes(name))) {
     // systemd stops these by itself when the cluster loses its jobs, and that must cost no unit its start.
     const sources = [...(await reach([unit], factsOf, stopSourcesOf))];
     const { loadState, stopWhenUnneeded } = await factsOf(unit);
-    if (stopWhenUnneeded || sources.some(isDaemon)) continue;
+    const areBound = await Promise.all(sources.map(source => isBoundToJob(source, factsOf)));
+    if (stopWhenUnneeded || sources.some(isDaemon) || areBound.includes(true)) continue;
     if (loadState === 'loaded') dependencies.push(unit);
   }
   return dependencies;
 }
 
+/** True if the unit runs only while another one has its start job, as nfs-mountd does before nfs-server. */
+async function isBoundToJob(unit: string, factsOf: FactsOf): Promise<boolean> {
+  const { bindsTo, after } = await factsOf(unit);
+  const unordered = bindsTo.filter(other => isWatchable(other) && !after.includes(other));
+  return !(await Promise.all(unordered.map(factsOf))).every(isUp);
+}
+
 const isDaemon = (unit: string): boolean => clusterDaemons.includes(unit);
 
 function isWatchable(unit: string): boolean {
-  return !isNeverParked(unit) && !isOfMuster(unit) && !/^systemd-|^-\.mount$|\.(slice|device|scope)$/.test(unit);
+  return canPassStopOn(unit) && !isNeverParked(unit) && !unit.startsWith('systemd-');
+}
+
+/** A target of the boot counts, because remote-fs.target passes on the stop of a mount that requires the cluster. */
+function canPassStopOn(unit: string): boolean {
+  return !isOfMuster(unit) && !/^(-\.mount|sysinit\.target)$|\.(slice|device|scope)$/.test(unit);
 }

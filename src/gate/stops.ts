@@ -3,11 +3,12 @@
  * has the same rules.
  */
 import type { Ports } from '../ports.ts';
-import { isUp, startIsQueued, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
+import { isUp, startIsQueued, type Systemd, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
 import { askOnce, reach } from './behind-the-gate.ts';
-import type { ParkedUnit } from './parked-list.ts';
+import { isInThisBoot, type ParkedUnit } from './parked-list.ts';
 import {
   findSourceTargets,
+  firstStopTarget,
   pulledInBy,
   readWatched,
   standInOf,
@@ -84,11 +85,13 @@ export async function parkStoppedJobs(
     const stopsWithCluster = targets.includes(waitingTarget);
     const isRolledBack = hasStoppedStack && stopsWithCluster;
     const facts = await factsOf(line.unit);
-    if (isUpOrStarting(facts) || (facts.inactiveExitAt > 0 && !isRolledBack)) continue;
+    const hasRun = await isInThisBoot(facts.inactiveExitAt, ports.systemd);
+    if (isUpOrStarting(facts) || (hasRun && !isRolledBack)) continue;
 
     const standIn = await factsOf(standInOf(line.unit));
     const sources = await Promise.all(targets.map(factsOf));
-    if (isRolledBack || sources.some(source => wasDownAtStop(source, standIn))) passedOn.push(line.unit);
+    const wereDown = await Promise.all(sources.map(source => wasDownAtStop(source, standIn, ports.systemd)));
+    if (isRolledBack || wereDown.includes(true)) passedOn.push(line.unit);
     // A part of the cluster must not start without it, as other parked units may.
     const role = stopsWithCluster && line.role !== 'beyond' ? 'needs' : line.role;
     lines.push({ ...line, role, wasQueued: false });
@@ -97,9 +100,32 @@ export async function parkStoppedJobs(
   return lines;
 }
 
-function wasDownAtStop(source: UnitFacts, { activeExitAt: stoppedAt }: UnitFacts): boolean {
+async function wasDownAtStop(source: UnitFacts, standIn: UnitFacts, systemd: Systemd): Promise<boolean> {
+  const stoppedAt = standIn.activeExitAt;
   // systemd forgets the times of a stand-in that its unit does not want yet.
-  if (stoppedAt === 0) return !isUp(source) || source.activeExitAt > 0;
-  if (source.activeExitAt > stoppedAt) return false;
-  return !isUp(source) || stoppedAt <= source.activeEnterAt;
+  if (stoppedAt === 0) return !isUp(source) || isInThisBoot(source.activeExitAt, systemd);
+  if (source.activeExitAt <= stoppedAt) return !isUp(source) || stoppedAt <= source.activeEnterAt;
+  if (source.name !== waitingTarget || source.activeEnterAt < stoppedAt) return false;
+
+  // The target has started and stopped since, which has overwritten the time of any earlier stop.
+  const { activeExitAt: firstStopAt } = await systemd.unit(firstStopTarget);
+  return firstStopAt <= stoppedAt && isInThisBoot(firstStopAt, systemd);
+}
+
+/**
+ * Returns the listed units with BindsTo= that have ended although nothing has taken a job of the cluster. They have no
+ * stand-in while they run, because parking stops them too. Call this only as the wait behind the gate ends.
+ */
+export async function findEndedBoundUnits(listed: readonly ParkedUnit[], systemd: Systemd): Promise<string[]> {
+  const parked = listed.filter(({ isWatched, wasQueued }) => !isWatched && !wasQueued);
+  if (parked.length === 0 || parked.some(({ role }) => role === 'own')) return [];
+
+  const ended: string[] = [];
+  for (const { unit } of parked) {
+    const { activeState, job, activeExitAt, bindsTo } = await systemd.unit(unit);
+    if (activeState !== 'inactive' || job !== undefined || !(await isInThisBoot(activeExitAt, systemd))) continue;
+    if ((await systemd.list(bindsTo)).every(isUpOrStarting)) ended.push(unit);
+  }
+  const hasClusterStopped = await isInThisBoot((await systemd.unit(waitingTarget)).activeExitAt, systemd);
+  return hasClusterStopped ? [] : ended;
 }

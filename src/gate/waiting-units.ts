@@ -7,7 +7,6 @@ import { settleAll, within } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { isUp } from '../systemd/systemd.ts';
 import { askOnce, unitsBeyondTheBoot, type JobGraph, type QueuedUnit } from './behind-the-gate.ts';
 import { spareFinishedOneshots } from './finished-oneshots.ts';
 import { findNeededUnits, keepNeeded } from './needed-units.ts';
@@ -31,7 +30,7 @@ import {
   withEndedStandIn,
   withoutLink,
 } from './stand-ins.ts';
-import { isUpOrStarting, parkStoppedJobs } from './stops.ts';
+import { findEndedBoundUnits, isUpOrStarting, parkStoppedJobs } from './stops.ts';
 import { isOfMuster } from './units.ts';
 
 type WaitingPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
@@ -91,6 +90,15 @@ export class WaitingUnits {
     if (parked.length === 0) return;
     const update = (line: ParkedUnit): ParkedUnit => parked.find(({ unit }) => unit === line.unit) ?? line;
     await writeList((await this.#readAll()).map(update), this.#ports);
+  }
+
+  /** Notes that a unit with BindsTo= has had its start, if somebody has stopped it while the jobs were queued. */
+  async reviewBoundUnits(): Promise<void> {
+    if (!this.#seen.some(({ role, isWatched }) => role === 'needs' && !isWatched)) return;
+    const ended = await findEndedBoundUnits(await readParked(this.#ports), this.#ports.systemd);
+    if (ended.length === 0) return;
+    const mark = (line: ParkedUnit): ParkedUnit => (ended.includes(line.unit) ? { ...line, wasQueued: true } : line);
+    await writeList((await readParked(this.#ports)).map(mark), this.#ports);
   }
 
   /**
@@ -171,7 +179,10 @@ export class WaitingUnits {
     const lines = saved.filter(line => isWatchedWhileWaiting(line) && !line.wasQueued && !line.isWatched);
     if (lines.length === 0) return;
     const states = await this.#ports.systemd.list(lines.map(({ unit }) => unit));
-    const down = lines.filter((_, place) => !isUp(states[place]) && states[place]?.activeState !== 'activating');
+    const running = states.filter(isUpOrStarting).map(({ name }) => name);
+    const down = lines.filter(({ unit }) => !running.includes(unit));
+    // A second parking, as after an isolate, has ended the stand-ins that these units got at the first.
+    await Promise.all(down.map(({ unit }) => startStandIn(unit, this.#ports.systemd)));
     const watched = await this.#watch(down);
     const added = down.map(({ unit }) => unit).filter(unit => watched.includes(unit));
     if (added.length === 0) return;

@@ -1,6 +1,6 @@
 /** Finds the units that wait for the cluster, or have waited in vain, for `muster status`. */
 import { findOwed, hasFailed, isSwitchedOff } from '../gate/owed.ts';
-import { readParked, readWaited, type ParkedUnit } from '../gate/parked-list.ts';
+import { isInThisBoot, readParked, readWaited, type ParkedUnit } from '../gate/parked-list.ts';
 import { findStops } from '../gate/stops.ts';
 import { catchUpUnit, runFolder } from '../gate/units.ts';
 import { clusterDaemons, qdevice } from '../cluster/units.ts';
@@ -83,7 +83,7 @@ async function findNeverUp(lines: readonly ParkedUnit[], systemd: Systemd): Prom
 
 /** A unit that has ended well, or that its own condition has skipped, counts too. */
 async function mayHaveComeUp(facts: UnitFacts, systemd: Systemd): Promise<boolean> {
-  if (!hasFailed(facts)) return facts.conditionAt > 0 || facts.inactiveExitAt > 0;
+  if (!hasFailed(facts)) return isInThisBoot(Math.max(facts.conditionAt, facts.inactiveExitAt), systemd);
   if (facts.activeEnterAt === 0 && facts.triggeredBy.length === 0) return false;
   if (facts.activeExitAt - facts.activeEnterAt >= provenAfter) return true;
   const daemons = await Promise.all(clusterDaemons.map(daemon => systemd.unit(daemon)));

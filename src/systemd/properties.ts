@@ -85,6 +85,7 @@ const unitFields = {
   wantedBy: list('WantedBy'),
   requiredBy: list('RequiredBy'),
   boundBy: list('BoundBy'),
+  stopPropagatedFrom: list('StopPropagatedFrom'),
   conflicts: list('Conflicts'),
   /** The loaded units that name this one in `Conflicts=`. */
   conflictedBy: list('ConflictedBy'),

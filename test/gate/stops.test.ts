@@ -1,8 +1,10 @@
 /** The last instruction for a waiting unit wins. Nothing plays muster-unpark.service here, so muster starts the units. */
 import { describe, expect, test } from 'vitest';
 import { pacemaker } from '../../src/cluster/units.ts';
+import { firstStopTarget, standInOf } from '../../src/gate/stand-ins.ts';
+import { gateUnit, waitingTarget } from '../../src/gate/units.ts';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
-import { afterBoot, failsAtFirst, follows, lateBy, needs } from './support/boot.ts';
+import { afterBoot, failsAtFirst, follows, lateBy, needs, waitsForData } from './support/boot.ts';
 
 const db: VirtualUnit = { name: 'db.service', type: 'simple' };
 const shop: VirtualUnit = { ...follows, name: 'shop.service', requires: [db.name] };
@@ -60,4 +62,50 @@ test('a start undoes a stop, even if it fails without the cluster', async () => 
   node.systemctl(101_000, 'start', follows.name);
   await node.run('up');
   expect(node.startsOf(follows.name)).toEqual([200_300]);
+});
+
+test('the time of the first stop of the cluster outlasts a second one', async () => {
+  const node = await lateBy(60_000, { enabled });
+  node.systemctl(10_000, 'stop', pacemaker);
+  node.systemctl(11_000, 'start', waitingTarget);
+  node.systemctl(12_000, 'stop', pacemaker);
+  await node.run('up');
+  await node.pass(5000);
+  const { activeExitAt, after } = await node.ports.systemd.unit(firstStopTarget);
+  expect([activeExitAt, after]).toEqual([10_000, [standInOf(needs.name)]]);
+});
+
+test.each([1, 2])('a unit starts although parking stops a requirement that is bound to it: %d times', async times => {
+  const mountd: VirtualUnit = { name: 'mountd.service', type: 'simple', bindsTo: ['nfs.service'] };
+  const nfs: VirtualUnit = { ...follows, name: 'nfs.service', requires: [mountd.name] };
+  const node = await lateBy(200_000, { enabled: [nfs], units: [mountd] });
+  const { systemd } = node.world;
+  const stopAlone = systemd.stopAlone.bind(systemd);
+  // The real systemd stops a bound unit by itself.
+  systemd.stopAlone = async unit => {
+    const refusal = await stopAlone(unit);
+    if (unit === gateUnit) systemd.administrator.stop(mountd.name);
+    return refusal;
+  };
+  if (times === 2) node.at(120_000, () => node.isolate());
+  await node.run('up');
+  expect(node.startsOf(nfs.name)).toEqual([200_300]);
+});
+
+test.each([60_000, 200_000])('a stop counts for a running unit that is bound to pacemaker: %d ms', async dataAt => {
+  const agent: VirtualUnit = { name: 'agent.service', type: 'simple', bindsTo: [pacemaker] };
+  const node = await lateBy(dataAt, { enabled: [agent] });
+  node.systemctl(10_000, 'stop', agent.name);
+  await node.run('up');
+  expect(node.world.systemd.activeUnits([agent.name, pacemaker])).toEqual([pacemaker]);
+});
+
+test('a bound unit whose job runs only after parking starts again with the cluster', async () => {
+  const slow: VirtualUnit = { name: 'slow.service', starts: [{ takes: 20_000 }] };
+  const agent: VirtualUnit = { name: 'agent.service', type: 'simple', bindsTo: [pacemaker], after: [slow.name] };
+  const node = await lateBy(60_000, { file: waitsForData('bootWait: 5s\n'), enabled: [slow, agent] });
+  // The real systemd stops it as soon as it runs.
+  node.systemctl(20_500, 'stop', agent.name);
+  await node.run('up');
+  expect(node.world.systemd.activeUnits([agent.name])).toEqual([agent.name]);
 });

@@ -33,6 +33,7 @@ export function plainUnit(name: string): UnitDetails {
     boundBy: [],
     conflicts: [],
     conflictedBy: [],
+    stopPropagatedFrom: [],
     upheldBy: [],
     triggeredBy: [],
     dropInPaths: [],

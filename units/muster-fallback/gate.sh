@@ -84,7 +84,7 @@ add_to_list() { # UNIT ROLE
 
 # A job may also have left the queue because it has run meanwhile.
 has_not_run() { # UNIT
-  [ "$(property "$1" ConditionTimestampMonotonic)" = 0 ]
+  tried_at=$(property "$1" ConditionTimestampMonotonic) && ! is_in_this_boot "$tried_at"
 }
 
 # The stop of the target tells `gate_ended` that this is meant.

@@ -42,10 +42,10 @@ remove_handed_back() {
 
 remove_stand_ins() {
   rm -f "$folder/waited.$boot"
-  watched=$(cat "$folder/watched.$boot" 2>/dev/null)
   # A run that is still in progress would take the end of a stand-in for a stop.
   if is_run_in_progress; then return 0; fi
   rm -f "$folder/watched.$boot"
-  for unit in $watched $(stand_ins_of "$watched"); do rm -f "$runtime_units/$unit.d/70-muster.conf"; done
+  # That file lacks the units that an earlier version has parked, and those from before a soft-reboot.
+  find "$runtime_units" -name 70-muster.conf -delete 2>/dev/null
   systemctl stop --no-block "$(stand_ins_of '*')"
 }

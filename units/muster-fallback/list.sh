@@ -5,6 +5,13 @@ find_parked_list() {
   boot=$(property sysinit.target InvocationID) && parked=$folder/parked.$boot
 }
 
+# A unit keeps its times through a soft-reboot.
+is_in_this_boot() { # TIME
+  [ "$1" != 0 ] || return 1
+  last_boot_end=$(property sysinit.target InactiveEnterTimestampMonotonic)
+  [ "$1" -gt "${last_boot_end:-0}" ]
+}
+
 # Replaces the list with the lines of the input. muster-unpark.service runs only if it has more than the daemons.
 save_list() {
   cat >"$parked.$$" || return

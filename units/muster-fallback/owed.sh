@@ -29,7 +29,7 @@ is_owed() { # UNIT WORDS
     ! is_finished_oneshot
     return
   fi
-  [ "$inactive_exit" = 0 ] || return 1
+  if is_in_this_boot "$inactive_exit"; then return 1; fi
   # systemd forgets that a unit has run if no other unit pulls it in.
   [ -n "$(property "$1" WantedBy,RequiredBy,BoundBy,UpheldBy,TriggeredBy)" ] && ! has_tried_with_cluster "$@"
 }
@@ -42,7 +42,7 @@ has_failed() {
 
 is_finished_oneshot() {
   [ "$service_type" = oneshot ] && [ "$active_state" = inactive ] || return 1
-  [ "$inactive_enter" != 0 ] && [ "$active_enter" = 0 ] && ! has_failed
+  [ "$active_enter" = 0 ] && ! has_failed && is_in_this_boot "$inactive_enter"
 }
 
 has_tried_with_cluster() { # UNIT WORDS

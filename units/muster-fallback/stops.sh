@@ -1,6 +1,7 @@
 # Finds the waiting units that somebody has stopped. src/gate/stops.ts has the same rules, and explains them.
 
-passes_stop_to=ConsistsOf,RequiredBy,BoundBy,RequisiteOf
+passes_stop_to=ConsistsOf,RequiredBy,BoundBy,RequisiteOf,PropagatesStopTo
+gets_stop_from=PartOf,Requires,BindsTo,Requisite,StopPropagatedFrom
 
 stand_ins_of() { # UNITS
   for each in $1; do printf 'parked-by-muster@%s.target\n' "$each"; done
@@ -40,7 +41,9 @@ find_stops() {
 park_stopped_jobs() {
   [ -e "$parked" ] || return 0
   reached=$(with_ended_stand_in "$(sed -n 's/ .* watched queued$//p' "$parked")")
-  jobless=$(show_each InactiveExitTimestampMonotonic "$(those_down "$reached")" | sed -n 's/ .*=0$//p')
+  jobless=$(show_each InactiveExitTimestampMonotonic "$(those_down "$reached")" | while read -r unit fact; do
+    is_in_this_boot "${fact#*=}" || printf '%s\n' "$unit"
+  done)
   [ -n "$jobless" ] || return 0
   with_cluster=$(reach "$daemons" "$passes_stop_to")
   start_stand_ins "$(passed_on_to "$jobless" "$with_cluster")"
@@ -62,7 +65,7 @@ passed_on_to() { # UNITS THOSE_THAT_STOP_WITH_THE_CLUSTER
       printf '%s\n' "$unit"
       continue
     fi
-    for source in $(without "$(reach "$unit" "$passes_stop_to")" "$(reach "$unit" Requires,BindsTo,Requisite,PartOf)"); do
+    for source in $(without "$(reach "$unit" "$passes_stop_to")" "$(reach "$unit" "$gets_stop_from")"); do
       has_word "$watched" "$source" || continue
       if was_down_at "$(stand_ins_of "$source")" "$stopped_at"; then printf '%s\n' "$unit"; fi
     done
@@ -72,9 +75,14 @@ passed_on_to() { # UNITS THOSE_THAT_STOP_WITH_THE_CLUSTER
 was_down_at() { # TARGET TIME
   read_facts "$(show_each "$fact_names" "$1")"
   if [ "${2:-0}" = 0 ]; then
-    [ "$active_state" != active ] || [ "$active_exit" != 0 ]
+    [ "$active_state" != active ] || is_in_this_boot "$active_exit"
     return
   fi
-  [ "$active_exit" -le "$2" ] || return 1
-  [ "$active_state" != active ] || [ "$2" -le "$active_enter" ]
+  if [ "$active_exit" -le "$2" ]; then
+    [ "$active_state" != active ] || [ "$2" -le "$active_enter" ]
+    return
+  fi
+  [ "$1" = muster-waiting.target ] && [ "$active_enter" -ge "$2" ] || return 1
+  read_facts "$(show_each "$fact_names" "$(stand_ins_of "$1")")"
+  [ "$active_exit" -le "$2" ] && is_in_this_boot "$active_exit"
 }

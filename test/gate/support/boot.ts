@@ -77,6 +77,7 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
     units: [
       { name: 'sysinit.target', initially: 'active' },
       { name: waitingTarget, initially: 'active', partOf: clusterDaemons },
+      { name: standInOf(waitingTarget), partOf: [waitingTarget] },
       { name: bootTarget },
       { name: requestedTarget, partOf: clusterDaemons },
       { name: unparkUnit, starts: [{ ends: 'condition-unmet' }], wants: [requestedTarget] },

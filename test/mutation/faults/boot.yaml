@@ -56,8 +56,8 @@ src/gate/stops.ts:
   test: test/gate/stops.test.ts
   earlier-stop-forgotten:
     means: a stopped unit starts because somebody has stopped the cluster after it
-    code: if (source.activeExitAt > stoppedAt) return false;
-    becomes: ''
+    code: if (source.activeExitAt <= stoppedAt) return
+    becomes: if (true) return
   cluster-stop-costs-start:
     means: a unit stays down because a stop of the cluster has taken its job
     code: await Promise.all(passedOn.map(unit => startStandIn(unit, ports.systemd)));
@@ -116,7 +116,7 @@ src/engine/boot-wait.ts:
     code: ports.clock.now() < progress.pausedUntil
     becomes: 'false'
 
-src/engine/boot-queue.ts:
+src/engine/gated-jobs.ts:
   test: test/engine/boot-queue.test.ts
   later-service-let-through:
     test: test/engine/turns.test.ts
@@ -128,14 +128,17 @@ src/engine/boot-queue.ts:
     means: a unit starts before the later service that it is ordered after
     code: entry.isLate || later.includes(entry.unit)
     becomes: later.includes(entry.unit)
-  retry-parked:
-    means: muster parks the jobs that it has just requested itself
-    code: "this.#phase = { is: 'starting' }; this.#jobs.clear();"
-    becomes: this.#jobs.clear();
   request-lost-in-parking:
     means: a start of the cluster during parking is lost
     code: if (hasCancelledRequest) for
     becomes: if (false) for
+
+src/engine/boot-queue.ts:
+  test: test/engine/boot-queue.test.ts
+  retry-parked:
+    means: muster parks the jobs that it has just requested itself
+    code: "this.#phase = { is: 'starting' }; this.#jobs.clear();"
+    becomes: this.#jobs.clear();
   dry-run-moves-jobs:
     means: a dry run changes the jobs of the boot
     code: return !dryRun && (unitStates

@@ -18,7 +18,7 @@ units/muster-fallback/owed.sh:
   test: test/units/muster-fallback/shared-rules.test.ts
   shell-finished-unit-owed:
     means: a unit that has finished without the cluster runs a second time
-    code: '[ "$inactive_exit" = 0 ] || return 1'
+    code: 'if is_in_this_boot "$inactive_exit"; then return 1; fi'
     becomes: ''
   shell-backslash-lost:
     test: test/units/muster-fallback/late-start.test.ts

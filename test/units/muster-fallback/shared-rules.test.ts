@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { startOwed } from '../../../src/gate/owed.ts';
 import { mergeLists, readParked } from '../../../src/gate/parked-list.ts';
-import { standInOf } from '../../../src/gate/stand-ins.ts';
+import { firstStopTarget, standInOf } from '../../../src/gate/stand-ins.ts';
 import { parkStoppedJobs } from '../../../src/gate/stops.ts';
 import { waitingTarget } from '../../../src/gate/units.ts';
 import { corosync, pacemaker } from '../../../src/cluster/units.ts';
@@ -22,6 +22,13 @@ const stopOf = (unit: string, activeExitAt = 20): Units => ({ [standInOf(unit)]:
 const downBetween = (activeExitAt: number, activeEnterAt: number): Facts => ({ ...up, activeExitAt, activeEnterAt });
 const needsDb: Facts = { ...wanted, requires: [db] };
 const needsCluster: Facts = { ...wanted, requires: [pacemaker] };
+const clusterStop: Units = { ...stopOf(app), [waitingTarget]: { activeExitAt: 19 } };
+const softReboot: Units = { 'sysinit.target': { ...up, inactiveEnterAt: 10 } };
+const twoClusterStops = (firstAt: number): Units => ({
+  ...stopOf(app),
+  [firstStopTarget]: { activeExitAt: firstAt },
+  [waitingTarget]: { activeEnterAt: 25, activeExitAt: 30 },
+});
 
 /** corosync is up at 40ms, and pacemaker at 50ms. Nobody has stopped anything. */
 const usual: Units = {
@@ -44,6 +51,7 @@ const parked: readonly Case[] = [
   ['runs', 'stays down', up],
   ['restarts', 'stays down', { activeState: 'activating' }],
   ['is a oneshot that somebody has run', 'stays down', { ...ended, isOneshot: true }],
+  ['is a oneshot that ran before a soft-reboot', 'starts', { ...ended, isOneshot: true }, softReboot],
   ['has stopped with its daemon', 'starts', { ...ended, activeEnterAt: 6, isOneshot: true }],
   ['was stopped', 'stays down', {}, stopOf(app)],
   ...(['requires', 'bindsTo', 'requisite', 'partOf'] as const).map((key): Case => [
@@ -82,7 +90,33 @@ const queued: readonly Case[] = [
   ['has failed and was reset', 'starts', { ...ended, stateChangeAt: 12 }],
   ['has failed and was stopped', 'stays down', failedAt(5), stopOf(app)],
   ['was stopped', 'stays down', needsCluster, stopOf(app)],
-  ['was stopped with the cluster', 'starts', needsCluster, { ...stopOf(app), [waitingTarget]: { activeExitAt: 19 } }],
+  ['was stopped with the cluster', 'starts', needsCluster, clusterStop],
+  [
+    'was stopped with the cluster by StopPropagatedFrom=',
+    'starts',
+    { ...wanted, stopPropagatedFrom: [pacemaker] },
+    clusterStop,
+  ],
+  [
+    'was stopped with the cluster through a target of the boot',
+    'starts',
+    { ...wanted, requires: ['remote-fs.target'] },
+    { ...clusterStop, 'remote-fs.target': { requires: [disk] }, [disk]: { requires: [pacemaker] } },
+  ],
+  [
+    'was stopped with the cluster after a soft-reboot',
+    'starts',
+    { ...needsCluster, ...ended },
+    { ...clusterStop, ...softReboot },
+  ],
+  [
+    'was stopped at an unknown time after a soft-reboot',
+    'stays down',
+    needsCluster,
+    { ...stopOf(app, 0), ...softReboot, [waitingTarget]: downBetween(8, 12) },
+  ],
+  ['was stopped by the first of two stops of the cluster', 'starts', needsCluster, twoClusterStops(19)],
+  ['was stopped before two stops of the cluster', 'stays down', needsCluster, twoClusterStops(21)],
   [
     'was stopped with the cluster at an unknown time',
     'starts',

@@ -12,6 +12,7 @@ const inverses = {
   bindsTo: 'boundBy',
   requisite: 'requisiteOf',
   partOf: 'consistsOf',
+  stopPropagatedFrom: 'propagatesStopTo',
   wants: 'wantedBy',
   conflicts: 'conflictedBy',
 } as const;
@@ -35,7 +36,10 @@ export function showUnits(node: Machine, units: Units): void {
 }
 
 export function systemdOf(given: Units): Partial<Systemd> {
-  const units: Record<string, Facts> = { ...given, 'sysinit.target': { invocationId: sysinitId } };
+  const units: Record<string, Facts> = {
+    ...given,
+    'sysinit.target': { ...given['sysinit.target'], invocationId: sysinitId },
+  };
   const details = (name: string): Promise<UnitDetails> =>
     Promise.resolve({ ...plainUnit(name), ...withInverses(name, units) });
   return {

@@ -41,6 +41,8 @@ const defaults = {
   Requires: '',
   Requisite: '',
   RequisiteOf: '',
+  PropagatesStopTo: '',
+  StopPropagatedFrom: '',
   BoundBy: '',
   ConsistsOf: '',
   RequiredBy: '',

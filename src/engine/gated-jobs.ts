@@ -1,0 +1,142 @@
+/** Reads the jobs behind the gate, and parks them. boot-queue.ts says when, and lets no two changes overlap. */
+import { jobsBehindTheGate, unitsBehindTheGate, type JobGraph, type QueuedUnit } from '../gate/behind-the-gate.ts';
+import type { ParkedUnit } from '../gate/parked-list.ts';
+import { openGate, park } from '../gate/parking.ts';
+import { gateUnit, requestedTarget, waitingTarget } from '../gate/units.ts';
+import type { WaitingUnits } from '../gate/waiting-units.ts';
+import { clusterDaemons } from '../cluster/units.ts';
+import { awaitedUnits } from '../config/prerequisite-units.ts';
+import type { Milliseconds } from '../lib/duration.ts';
+import { isUp } from '../systemd/systemd.ts';
+import type { BootWait } from './boot-wait.ts';
+import { daemonsOf, isGateShut, type RunContext } from './context.ts';
+import { isStackInOrder, laterServicesToPark, maySkipCorosync } from './turns.ts';
+
+export class GatedJobs {
+  readonly #context: RunContext;
+  readonly #bootWait: BootWait;
+  readonly #waiting: WaitingUnits;
+  /** The jobs behind the gate at the latest check. */
+  #graph: JobGraph = new Map();
+  /** The first reading of those jobs, until their units are listed. It takes a call for each job, so it is shared. */
+  #firstGraph: Promise<JobGraph> | undefined;
+  #parkedAt: Milliseconds | undefined;
+
+  constructor(context: RunContext, bootWait: BootWait, waiting: WaitingUnits) {
+    this.#context = context;
+    this.#bootWait = bootWait;
+    this.#waiting = waiting;
+  }
+
+  get areQueued(): boolean {
+    return this.#graph.size > 0;
+  }
+
+  get parkedAt(): Milliseconds | undefined {
+    return this.#parkedAt;
+  }
+
+  beginFirstReading(): Promise<JobGraph> {
+    return (this.#firstGraph = jobsBehindTheGate(this.#context.ports.systemd));
+  }
+
+  forgetFirstReading(): void {
+    this.#firstGraph = undefined;
+  }
+
+  /**
+   * Returns the units whose jobs wait for the gate at any moment. muster must not wait for them, even if they are
+   * ordered before the cluster. It does wait for a gate that is ending, because that may be parking the jobs.
+   */
+  async unitsHeldBack(): Promise<Pick<ReadonlySet<string>, 'has'>> {
+    const { unitStates } = this.#context;
+    const isUnread = isGateShut(this.#context) && this.#graph.size === 0;
+    const atFirst = isUnread ? await this.#readGraph() : this.#graph;
+    return {
+      has: unit => {
+        if (unit === gateUnit) return unitStates.get(gateUnit)?.activeState !== 'deactivating';
+        return this.#graph.has(unit) || atFirst.has(unit);
+      },
+    };
+  }
+
+  /** Reads the jobs behind the gate, and brings the list of waiting units up to date if they have changed. */
+  async update(): Promise<JobGraph> {
+    const { wakeup } = this.#context;
+    const graph = await this.#readGraph();
+    const isSame = graph.size === this.#graph.size && [...graph.keys()].every(unit => this.#graph.has(unit));
+    if (graph.size > 0 && !isSame) {
+      await this.#waiting.reviewStops();
+      await this.#waiting.add(await this.#readQueued(graph), graph);
+      wakeup.poke();
+    }
+    this.#graph = graph;
+    return graph;
+  }
+
+  /** Opens a gate that has shut again although muster is already starting the cluster. */
+  async reopen(): Promise<void> {
+    const graph = await this.update();
+    if (graph.size === 0) return;
+    await this.parkOutOfTurn(graph);
+    await openGate(this.#context.ports);
+  }
+
+  /** Parks the jobs that systemd would run before their turn in muster.yaml. */
+  async parkOutOfTurn(graph: JobGraph): Promise<void> {
+    const { config, ports, progress } = this.#context;
+    const isUnderWay = this.#bootWait.isRequested || clusterDaemons.some(unit => progress.handled.has(unit));
+    if (!isUnderWay && (!isStackInOrder(this.#context, graph) || (await maySkipCorosync(this.#context)))) {
+      await park(await this.#readQueued(graph), ports);
+      return this.#waiting.load();
+    }
+
+    const later = laterServicesToPark(this.#context, graph);
+    if (later.length === 0) return;
+    const services = config.services.filter(({ unit }) => clusterDaemons.includes(unit) || later.includes(unit));
+    const queued = await this.#readQueued(graph, services);
+    await park(
+      queued.filter(entry => !entry.comesWithDaemon && (entry.isLate || later.includes(entry.unit))),
+      ports,
+    );
+  }
+
+  /**
+   * Parks all jobs but that of the `passing` service, opens the gate and returns the parked units. A request for the
+   * cluster is not lost: if it has come already, this only opens the gate and returns undefined.
+   */
+  async parkAll(passing: string | undefined): Promise<ParkedUnit[] | undefined> {
+    const { config, ports } = this.#context;
+    await this.#waiting.reviewBoundUnits();
+    const queued = (await this.#readQueued(this.#graph)).filter(({ unit }) => unit !== passing);
+    const [requested, waiting] = await ports.systemd.list([requestedTarget, waitingTarget]);
+    if (isUp(requested) && (this.#bootWait.isListening || !isUp(waiting))) {
+      await this.#waiting.leaveToNextStart();
+      await openGate(ports);
+      this.#graph = new Map();
+      return undefined;
+    }
+
+    const parked = await park(queued, ports);
+    await this.#waiting.load();
+    const hasCancelledRequest = !isUp(requested) && (await ports.systemd.list([requestedTarget])).some(isUp);
+    if (hasCancelledRequest) for (const unit of daemonsOf(config).toReversed()) await ports.systemd.start(unit);
+    this.#parkedAt ??= ports.clock.now();
+    await openGate(ports);
+    await this.#bootWait.end();
+    this.#graph = new Map();
+    return parked;
+  }
+
+  #readGraph(): Promise<JobGraph> {
+    return this.#firstGraph ?? jobsBehindTheGate(this.#context.ports.systemd);
+  }
+
+  async #readQueued(graph: JobGraph, services = this.#context.config.services): Promise<QueuedUnit[]> {
+    const awaited = awaitedUnits(this.#context.config);
+    const found = await unitsBehindTheGate(graph, services, this.#context.ports.systemd);
+    // Never delay a prerequisite's unit until the services of muster.yaml have started. One of those services may wait
+    // for that unit, so neither would start.
+    return found.map(entry => (awaited.has(entry.unit) ? { ...entry, isLate: false } : entry));
+  }
+}
