@@ -47,8 +47,11 @@ async function decide(node: BootNode): Promise<Checked[]> {
 }
 
 function run(rows: readonly Row[], node: BootNode): Promise<Checked[]> {
-  const answerOf = async (row: Row) =>
-    'predicts' in row ? row.predicts(node) : ask(row, node, { ...node.ports, signal: node.signal });
+  const answerOf = async (row: Row) => {
+    if (!('predicts' in row)) return ask(row, node, { ...node.ports, signal: node.signal });
+    const answer = await row.predicts(node);
+    return 'status' in answer ? answer.results : answer;
+  };
   return Promise.all(rows.map(row => settle(row, inTime(answerOf(row), node), node)));
 }
 

@@ -53,6 +53,7 @@ import { checkPeers } from './node/peers.ts';
 import { checkPrograms, checkVersions } from './node/programs.ts';
 import { checkResourcesMayStart } from './node/resources.ts';
 import { fullDisk } from './node/space.ts';
+import type { Outcome } from './outcome.ts';
 import type { Judged, Result } from './result.ts';
 import { checkOtherStarters } from './starters/findings.ts';
 
@@ -83,7 +84,7 @@ export type Row = {
     | { readonly advises: Check<Finding & { readonly nextBoot?: never }> }
     | { readonly decides: Check<Judged> }
     /** Only root can run these. */
-    | { readonly predicts: (node: BootNode) => Promise<readonly Result[]> }
+    | { readonly predicts: (node: BootNode) => Promise<Outcome | readonly Result[]> }
     /** These need a running cluster, and say what keeps it from working now. */
     | { readonly examines: (running: Running, ports: Ports, signal: AbortSignal) => Promise<Examined> }
   );

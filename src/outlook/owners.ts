@@ -4,11 +4,14 @@ import type { RunningNode } from './outlook.ts';
 
 export type Asker = Pick<RunningNode, 'ports' | 'signal'>;
 
+/** Ends a check as "cannot know". Any other error means that the check did not finish. */
+export class CannotKnowError extends Error {}
+
 /** Throws if the program is missing or slow, which makes the verdict `unknown`. */
 export async function askOwner(argv: readonly string[], { ports, signal }: Asker): Promise<CommandResult> {
   const result = await ports.commands.run(argv, { timeout: 25_000, signal, maxOutput: 32 * 1024 * 1024 });
   const [program = ''] = argv;
-  if (result.spawnError === 'ENOENT') throw new Error(`${program} is not installed`);
+  if (result.spawnError === 'ENOENT') throw new CannotKnowError(`${program} is not installed`);
   if (result.exitCode === undefined) throw new Error(`${program} gave no answer`);
   if (result.exitCode >= 125 || result.stderr.startsWith('unshare:')) throw new Error(firstLineOf(result));
   return result;
