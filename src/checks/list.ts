@@ -82,7 +82,12 @@ export type Row = {
   /** These findings cannot touch the verdict, so a verb that wants only the verdict may skip them. */
   (
     | { readonly advises: Check<Finding & { readonly nextBoot?: never }> }
-    | { readonly decides: Check<Judged> }
+    | {
+        readonly decides: (
+          node: NodeFacts,
+          tools?: Tools,
+        ) => Promise<Outcome | readonly Judged[]> | Outcome | readonly Judged[];
+      }
     /** Only root can run these. */
     | { readonly predicts: (node: BootNode) => Promise<Outcome | readonly Result[]> }
     /** These need a running cluster, and say what keeps it from working now. */
@@ -94,8 +99,8 @@ export type Row = {
  * settings that are correct.
  */
 function ifConfParses<Node extends NodeFacts, Found>(
-  check: (node: Node, tools?: Tools) => Promise<readonly Found[]>,
-): typeof check {
+  check: (node: Node, tools?: Tools) => Promise<Found>,
+): (node: Node, tools?: Tools) => Promise<Found | never[]> {
   return async (node, tools) => (isWellFormed((await readCorosyncConf(node.files)) ?? '') ? check(node, tools) : []);
 }
 

@@ -20,6 +20,11 @@ export function passedWith(...advice: readonly Result[]): Outcome {
   return { status: 'passed', results: advice };
 }
 
+/** `limit` follows the words "muster does not check". */
+export function passedWithLimit(limit: string): Outcome {
+  return passedWith({ limit });
+}
+
 /** muster has proof. */
 export function failed(...alarms: readonly [Judged, ...Judged[]]): Outcome {
   return { status: 'failed', results: alarms };
@@ -27,12 +32,26 @@ export function failed(...alarms: readonly [Judged, ...Judged[]]): Outcome {
 
 /** muster does not read the tool, or cannot judge its answer. Asking again would not help. */
 export function cannotKnow(doubt: string | Doubt): Outcome {
-  return { status: 'cannot-know', results: [typeof doubt === 'string' ? { doubt } : doubt] };
+  return { status: 'cannot-know', results: [asDoubt(doubt)] };
 }
 
 /** The check has timed out or crashed. */
 export function unfinished(doubt: string | Doubt): Outcome {
-  return { ...cannotKnow(doubt), status: 'unfinished' };
+  return { status: 'unfinished', results: [{ ...asDoubt(doubt), interruption: 'unfinished' }] };
+}
+
+/** A program has timed out that may never finish, such as an agent without its network. This clears no alarm. */
+export function noAnswer(doubt: string | Doubt): Outcome {
+  return cannotKnow({ ...asDoubt(doubt), interruption: 'no-answer' });
+}
+
+function asDoubt(doubt: string | Doubt): Doubt {
+  return typeof doubt === 'string' ? { doubt } : doubt;
+}
+
+/** Names one part of a check, so that its time-out keeps only its own alarm. A prerequisite is a part by itself. */
+export function asPart(part: string, { status, results }: Outcome): Outcome {
+  return { status, results: results.map(result => ({ ...result, part })) };
 }
 
 /** Joins the outcomes of a check that has several parts. */

@@ -7,11 +7,13 @@ export type Effect =
   | { readonly is: 'disabled'; readonly summary?: string }
   /** `summary` replaces the usual words if only the resources would stay down. */
   | { readonly is: 'stays-down'; readonly summary?: string }
+  /** The node may well start, but its boot takes a disk or a service that a peer is using. */
+  | { readonly is: 'harms-peers'; readonly summary: string }
   /** `waiter` is `muster` for a prerequisite of the file, and `corosync` for what the daemon itself needs. */
   | { readonly is: 'waits'; readonly names: readonly string[]; readonly waiter: 'muster' | 'corosync' | 'quorum' };
 
-/** The field `nextBoot` appears in no output. A finding without it does nothing to the next boot. */
-export type Judged = Finding & { readonly nextBoot?: Effect };
+/** These two fields appear in no output. A finding without `nextBoot` does nothing to the next boot. */
+export type Judged = Finding & { readonly nextBoot?: Effect; readonly part?: string };
 
 /** Something that muster cannot predict. It raises no alarm. */
 export interface Doubt {
@@ -19,12 +21,20 @@ export interface Doubt {
   /** Replaces the usual words of the verdict. */
   readonly summary?: string;
   readonly prerequisite?: string;
+  readonly part?: string;
+  /** Set if the check has not come to its end, so that an earlier alarm stands. */
+  readonly interruption?: 'unfinished' | 'no-answer';
+}
+
+/** Something that a sound node can never see, such as a program on its peer's disk. It leaves the verdict alone. */
+export interface Limit {
+  readonly limit: string;
 }
 
 /** The result if the boot starts the cluster although muster is not enabled. */
 export const withoutMuster = { startedBy: 'systemd' } as const;
 
-export type Result = Judged | Doubt | typeof withoutMuster;
+export type Result = Judged | Doubt | Limit | typeof withoutMuster;
 
 export interface Checked {
   readonly subject: string;
@@ -51,6 +61,11 @@ export function withoutResource(id: string): Effect {
   return { is: 'stays-down', summary: `this node could not run ${id}` };
 }
 
+/** `summary` follows the words "after a reboot". */
+export function harmsPeers(summary: string): Effect {
+  return { is: 'harms-peers', summary };
+}
+
 export function isFinding(result: Result): result is Judged {
   return 'code' in result;
 }
@@ -63,5 +78,6 @@ export function isReason(result: Result): boolean {
 export function withoutEffect(judged: Judged): Finding {
   const finding = { ...judged };
   delete finding.nextBoot;
+  delete finding.part;
   return finding;
 }

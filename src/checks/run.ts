@@ -43,7 +43,8 @@ async function findingsOf(rows: readonly Row[], node: NodeFacts, tools: Tools): 
 
 export async function ask(row: Row, node: NodeFacts, tools?: Tools): Promise<readonly Result[]> {
   if ('advises' in row) return row.advises(node, tools);
-  return 'decides' in row ? row.decides(node, tools) : [];
+  const answer = 'decides' in row ? await row.decides(node, tools) : [];
+  return 'status' in answer ? answer.results : answer;
 }
 
 /** Never rejects. The remedies name the tool that this node has. */

@@ -11,10 +11,12 @@ export function verdictOf(all: readonly Result[]): NextBoot {
   const doubts = results.flatMap(doubtIn);
   const hasMuster = !results.some(result => 'startedBy' in result);
   const effects = reasons.flatMap(({ nextBoot }) => nextBoot ?? []);
+  const limits = new Set(results.flatMap(result => ('limit' in result ? result.limit : [])));
   return {
     ...(failureOf(effects, hasMuster) ?? startOf(doubts, hasMuster)),
     reasons: reasons.map(withoutEffect),
     unknown: doubts.map(({ doubt, prerequisite }) => (prerequisite ? `${prerequisite}: ${doubt}` : doubt)),
+    ...(limits.size > 0 && { limits: [...limits] }),
   };
 }
 
@@ -38,6 +40,9 @@ function doubtIn(result: Result): Doubt[] {
 }
 
 function failureOf(effects: readonly Effect[], hasMuster: boolean): Verdict | undefined {
+  const harm = effects.find(effect => effect.is === 'harms-peers');
+  if (harm) return { outcome: 'stays-down', summary: harm.summary };
+
   const disabled = effects.find(effect => effect.is === 'disabled');
   if (disabled) return { outcome: 'disabled', summary: disabled.summary ?? 'nothing would start the cluster' };
 

@@ -17,6 +17,8 @@ export interface NextBoot {
   readonly reasons: readonly Finding[];
   /** One line for each thing that muster cannot predict. */
   readonly unknown: readonly string[];
+  /** What this node cannot see although it is sound. */
+  readonly limits?: readonly string[];
 }
 
 /** True if the cluster is enabled and would not start. */

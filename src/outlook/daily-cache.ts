@@ -1,0 +1,80 @@
+/** Lets monitoring run another project's program once a day, and when its inputs or the installed packages change. */
+import { hash } from 'node:crypto';
+import { logError } from '../lib/debug-log.ts';
+import type { Milliseconds } from '../lib/duration.ts';
+import type { Files } from '../ports.ts';
+import type { RunningNode } from './outlook.ts';
+
+export interface DailyQuestion<Answer> {
+  readonly key: string;
+  /** The files that the program reads. A folder counts as changed when a name in it comes or goes. */
+  readonly paths: readonly string[];
+  /** The inputs that are no files, as JSON. Only their digest is stored. */
+  readonly values?: unknown;
+  /** Such an answer is not reused, so that any repair ends the alarm. */
+  readonly isAlarm: (answer: Answer) => boolean;
+}
+
+interface Entry<Answer> {
+  readonly digest: string;
+  readonly expiresAt: Milliseconds;
+  readonly answer?: Answer;
+  /** True if the last answer that the program has given was an alarm. */
+  readonly wasAlarm: boolean;
+}
+
+const day: Milliseconds = 86_400_000;
+const retryDelay: Milliseconds = 600_000;
+
+/** A mere query of rpm touches the other files of its folder. */
+const packageDatabases = [
+  '/var/lib/dpkg/status',
+  '/var/lib/rpm/rpmdb.sqlite',
+  '/var/lib/rpm/Packages',
+  '/var/lib/rpm/Packages.db',
+];
+
+/**
+ * `run` returns JSON, or undefined for the time-out of a program that may never finish. Nothing is kept if it throws. A
+ * thorough question always runs it, and so brings monitoring up to date.
+ */
+export async function cachedDaily<Answer>(
+  { key, paths, values, isAlarm }: DailyQuestion<NonNullable<Answer>>,
+  { ports: { files, clock }, isThorough }: Pick<RunningNode, 'ports' | 'isThorough'>,
+  run: () => Promise<Answer>,
+): Promise<Answer> {
+  const path = `/run/muster/answer-${hash('sha256', key).slice(0, 16)}.json`;
+  const changes = await Promise.all([...paths, ...packageDatabases].map(input => changeTimeOf(input, files)));
+  const digest = hash('sha256', JSON.stringify([paths, changes, values]));
+  const earlier = await readEntry<Answer>(path, files).catch(logError);
+  const isSame = earlier?.digest === digest;
+  if (isSame && !isThorough && clock.now() < earlier.expiresAt) return earlier.answer as Answer;
+
+  const answer = await run();
+  const store = (lifetime: Milliseconds, wasAlarm: boolean) => {
+    const entry: Entry<Answer> = { digest, expiresAt: clock.now() + lifetime, answer, wasAlarm };
+    return files.write(path, JSON.stringify(entry), 0o600).catch(logError);
+  };
+  if (answer === undefined || answer === null) {
+    // One time-out may stem from a busy moment, and an alarm that stands needs an answer to end.
+    const wasAlarm = earlier?.wasAlarm ?? false;
+    const isRepeated = isSame && earlier.answer === undefined;
+    await store(isRepeated && !wasAlarm ? day : retryDelay, wasAlarm);
+  } else {
+    await store(isAlarm(answer) ? 0 : day, isAlarm(answer));
+  }
+  return answer;
+}
+
+async function readEntry<Answer>(path: string, files: Files): Promise<Entry<Answer> | undefined> {
+  const text = await files.read(path);
+  return text === undefined ? undefined : (JSON.parse(text) as Entry<Answer>);
+}
+
+/** Returns the time of the last change of a path or of its link's target, or 0 if it is missing. */
+export async function changeTimeOf(path: string, files: Files): Promise<Milliseconds> {
+  const entry = await files.entry(path);
+  if (entry?.type !== 'symlink') return entry?.changedAt ?? 0;
+  const real = await files.realPath(path);
+  return real === undefined ? 0 : Math.max(entry.changedAt, (await files.entry(real))?.changedAt ?? 0);
+}
