@@ -37,9 +37,14 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} crashes or is fenced again and again. Run there: journalctl -b -1 -e'
 
+      # node_exporter omits a file that it cannot read, and its age too. So metrics that have vanished or never came count.
       - alert: MusterStateUnknown
-        expr: muster_node_health == 3 or time() - node_textfile_mtime_seconds{file=~"(.*/)?muster-node.prom"} > 300
+        expr: >-
+          muster_node_health == 3
+          or time() - node_textfile_mtime_seconds{file=~"(.*/)?muster-node.prom"} > 300
+          or (last_over_time(muster_node_health[7d]) unless muster_node_health)
+          or absent_over_time(muster_node_health[7d])
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: 'muster reports no current state of {{ $labels.instance }}. Run there: muster status'
+          summary: 'muster reports no current state of {{ or $labels.instance "any node" }}. Run there: muster status'

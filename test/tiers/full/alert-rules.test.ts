@@ -19,6 +19,8 @@ function lasting(view: Partial<StatusView>): Series[] {
   return [...samples].map(([, series = '', value]) => ({ series, values: `${value}+0x300` }));
 }
 
+const healthy = { series: 'muster_node_health{instance="n1"}', values: '0+0x300' };
+const vanished = { series: 'muster_node_health{instance="n2"}', values: '0 0 stale' };
 const down = { daemons: [notRunning('corosync'), notRunning('pacemaker')] };
 const stopped = lasting({ ...down, isStoppedOnPurpose: true });
 
@@ -35,14 +37,18 @@ test.each<[string, Series[], string, string[]]>([
   ],
   [
     'a fence loop',
-    [{ series: 'muster_node_crashes_in_a_row', values: '0 _x8 1 _x8 2 _x8' }],
+    [healthy, { series: 'muster_node_crashes_in_a_row', values: '0 _x8 1 _x8 2 _x8' }],
     '25m',
     ['MusterFenceLoop'],
   ],
+  ['metrics that have vanished', [healthy, vanished], '20m', ['MusterStateUnknown']],
+  ['metrics that stay away', [healthy, vanished], '5h', ['MusterStateUnknown']],
+  ['metrics that never came', [], '20m', ['MusterStateUnknown']],
+  ['the gap of a reboot', [healthy, vanished], '8m', []],
   ['old crashes', lasting({ crashes: { count: 3, most: undefined } }), '1h', []],
   [
     'an old file',
-    [{ series: 'node_textfile_mtime_seconds{file="/a/muster-node.prom"}', values: '0+0x30' }],
+    [healthy, { series: 'node_textfile_mtime_seconds{file="/a/muster-node.prom"}', values: '0+0x30' }],
     '20m',
     ['MusterStateUnknown'],
   ],
