@@ -8,6 +8,8 @@ import { enableCluster, forThisNode } from '../cluster/remedies.ts';
 import { clusterDaemons, corosync, lastOfTheCluster, pacemaker, pcsd, qdevice } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';
+import { logError } from '../lib/debug-log.ts';
+import { unitFolder } from '../outlook/outlook.ts';
 import { collect } from '../checks/node-facts.ts';
 import { dropInSteps, type DropIn } from './drop-ins.ts';
 import { keepsEarlierSandbox, onlyStartsDaemon, planUndoing } from './earlier-versions.ts';
@@ -98,9 +100,8 @@ export async function planTakeover(
     ...unlinking,
   ];
 
-  const notes = await Promise.all(
-    notesFor(config, isClusterDisabled, isLastMissing ? last : undefined).map(note => forThisNode(note, files)),
-  );
+  const problem = isLastMissing && last !== undefined ? await whyUnusable(last, lastState, context) : undefined;
+  const notes = await Promise.all(notesFor(config, isClusterDisabled, problem).map(note => forThisNode(note, files)));
   notes.push(...(await notesOnDisabled(config, disabled, unitFiles)));
   // muster 0.1.0 disabled the cluster daemons. While pacemaker is missing or masked, install.json keeps listing them,
   // so that they are enabled later.
@@ -108,15 +109,29 @@ export async function planTakeover(
   return { steps, changes: [...written, ...removals, ...mark], keptDisabled: [...keptDisabled, ...notYet], notes };
 }
 
-function notesFor({ services }: Config, isClusterDisabled: boolean, missingDaemon: string | undefined): string[] {
+/** systemd runs a unit with a broken drop-in, but then cannot say whether it is enabled. */
+async function whyUnusable(unit: string, state: string, { files }: OfflineContext): Promise<string> {
+  if (state.startsWith('masked')) return `${unit} is masked`;
+
+  const folder = `${unitFolder}/${unit}.d`;
+  const dropIns = ((await files.list(folder)) ?? []).filter(name => name.endsWith('.conf'));
+  for (const path of [`${unitFolder}/${unit}`, ...dropIns.map(name => `${folder}/${name}`)]) {
+    const lines = ((await files.read(path).catch(logError)) ?? '').split('\n').map(line => line.trim());
+    const index = lines.findIndex(line => line.startsWith('[') && !line.endsWith(']'));
+    if (index >= 0) return `systemd cannot read ${path}:${index + 1}, where a [Section] needs a line of its own`;
+  }
+  return `${unit} is missing or has a broken file (see: systemd-analyze verify ${unit})`;
+}
+
+function notesFor({ services }: Config, isClusterDisabled: boolean, daemonProblem: string | undefined): string[] {
   const notes: string[] = [];
   if (isClusterDisabled)
     notes.push(
       `the cluster is disabled on this node, so muster does not start it at boot; to enable it: ${enableCluster(services)}`,
     );
-  if (missingDaemon !== undefined)
+  if (daemonProblem !== undefined)
     notes.push(
-      `${missingDaemon} is missing or masked, so muster starts the cluster even if it is disabled; once it is there: muster install`,
+      `${daemonProblem}, so muster starts the cluster even if it is disabled; once that is fixed: muster install`,
     );
   return notes;
 }

@@ -269,3 +269,13 @@ describe('a platform that uses corosync without pacemaker', () => {
     expect(node.enabledUnits()).toEqual(expect.arrayContaining(['corosync.service', ...platform]));
   });
 });
+
+test.each([
+  ['bad', '# ok\n[Unit] After=dbus.service\n', 'systemd cannot read /etc/systemd/system/pacemaker.service.d/a.conf:2'],
+  ['bad', '[Unit]\r\n', 'pacemaker.service is missing or has a broken file'],
+  ['masked', '', 'pacemaker.service is masked'],
+])('install explains a %s pacemaker with the drop-in %j', async (unitFileState, text, words) => {
+  const node = machine({ 'pacemaker.service': { unitFileState } });
+  node.tree.put(`${unitFolder}/pacemaker.service.d/a.conf`, text);
+  expect((await node.install()).join('\n')).toContain(words);
+});
