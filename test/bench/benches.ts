@@ -1,6 +1,7 @@
 import type { Bench } from './bench.ts';
 import { boot } from './benches/boot.ts';
 import { chain } from './benches/chain.ts';
+import { coldCheck } from './benches/cold-check.ts';
 import { coldStart } from './benches/cold-start.ts';
 import { online } from './benches/online.ts';
 import { polled } from './benches/polled.ts';
@@ -19,6 +20,7 @@ export const benches: readonly Bench[] = [
   target,
   coldStart,
   running,
+  coldCheck,
   resources,
   online,
   waiting,

@@ -4,7 +4,7 @@ import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import { inTurn, type Bench } from '../bench.ts';
 import { ratio } from '../figures.ts';
-import { addStorage, installMuster, runOn, site } from '../support/cluster-node.ts';
+import { addStorage, cpuOfCheck, installMuster, runOn, site } from '../support/cluster-node.ts';
 
 const cpu = 'cpu';
 const many = 2000;
@@ -30,13 +30,6 @@ async function writeRunningResources(node: LabNode): Promise<void> {
   // muster passes no variables on to its tools.
   await node.execChecked(['mv', '/usr/sbin/crm_mon', '/root/crm_mon']);
   await node.write('/usr/sbin/crm_mon', `#!/bin/sh\nCIB_file=${cibFile} exec /root/crm_mon "$@"\n`, 0o755);
-}
-
-/** With that of all its tools. */
-async function cpuOfCheck(node: LabNode): Promise<number> {
-  const script = `TIMEFORMAT='%3U %3S'; { time muster status --check >/dev/null; } 2>&1`;
-  const [user = NaN, system = NaN] = (await node.execChecked(['bash', '-c', script])).trim().split(' ').map(Number);
-  return 1000 * (user + system);
 }
 
 export const resources: Bench = {

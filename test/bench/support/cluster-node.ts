@@ -28,3 +28,10 @@ export async function installMuster(node: LabNode, atBoot: boolean, config = sit
 export async function runOn(node: LabNode, ...argv: readonly string[]): Promise<TimedRun> {
   return new TimedRun(await node.execArgv(argv));
 }
+
+/** Returns the CPU time of `status --check` and all its tools. */
+export async function cpuOfCheck(node: LabNode): Promise<number> {
+  const script = `TIMEFORMAT='%3U %3S'; { time muster status --check >/dev/null; } 2>&1`;
+  const [user = NaN, system = NaN] = (await node.execChecked(['bash', '-c', script])).trim().split(' ').map(Number);
+  return 1000 * (user + system);
+}
