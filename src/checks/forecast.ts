@@ -1,16 +1,24 @@
 /** Runs the checks that decide about the next boot. Every verb gets its verdict here, from the same rows. */
 import { scope, timedOut, within } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { messageOf } from '../lib/text.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { NextBoot } from '../outlook/next-boot.ts';
 import { bootNodeOf, patienceOf, type BootNode, type BootQuestion } from './boot/boot-node.ts';
 import { checks, type Row } from './list.ts';
-import { remembered } from './memo.ts';
+import { openMemo, runWithMemo } from './memo.ts';
 import { look } from './node-facts.ts';
-import { isFinding, isReason, type Checked } from './result.ts';
-import { ask, describeFailures, findingsByHand, listFindings, settle } from './run.ts';
-import { cannotTell, verdictOf, withoutConsequences } from './verdict.ts';
+import { unfinished } from './outcome.ts';
+import { isFinding, isReason, isUnfinished, type Checked, type Doubt } from './result.ts';
+import { ask, describeFailures, findingsByHand, listFindings, resultsOf, settle } from './run.ts';
+import { withStandingAlarms } from './standing-alarms.ts';
+import { verdictOf, withoutConsequences } from './verdict.ts';
+
+export interface ForecastQuestion extends BootQuestion {
+  /** True for a file that the boot does not read. It neither leaves nor clears an alarm of the node. */
+  readonly isOtherFile?: boolean;
+}
 
 export interface Forecast {
   readonly nextBoot: NextBoot;
@@ -21,56 +29,88 @@ export interface Forecast {
 /** A check gets this much beyond its patience, so that it can say itself which of its questions hangs. */
 const grace: Milliseconds = 3000;
 
-/** An error or a timeout gives the outcome `unknown`, so this rejects only on abort. */
-export async function forecast(question: BootQuestion, wanted: 'verdict' | 'everything'): Promise<Forecast> {
+const deciding = checks.filter(row => 'decides' in row || 'predicts' in row);
+
+/** An error or a timeout leaves its checks unfinished, so this rejects only on abort. */
+export async function forecast(question: ForecastQuestion, wanted: 'verdict' | 'everything'): Promise<Forecast> {
   const { config, ports, signal } = question;
   using asking = scope(signal);
   try {
-    const node = await inTime(bootNodeOf({ ...question, signal: asking.signal }), question);
+    const node = await inTime(bootNodeOf({ ...question, signal: asking.signal }), patienceOf(question), question);
     const advising = checks.filter(row => wanted === 'everything' && 'advises' in row);
     const [decided, advised] = await Promise.all([decide(node), run(advising, node)]);
     signal.throwIfAborted();
-    return conclude(decided, advised);
+    return await conclude(decided, advised, question);
   } catch (error) {
     signal.throwIfAborted();
+    const { nextBoot } = await conclude(allUnfinished(deciding, error), [], question);
     const findings =
       wanted === 'verdict' ? [] : await findingsByHand(look(config, ports, { signal }), { ...ports, signal });
-    return { nextBoot: cannotTell(messageOf(error)), findings };
+    return { nextBoot, findings };
   }
 }
 
 async function decide(node: BootNode): Promise<Checked[]> {
-  const deciding = checks.filter(row => 'decides' in row || 'predicts' in row);
   const { live = [], light = [], dear = [] } = Object.groupBy(deciding, ({ cost }) => cost);
-  const lasting = remembered(node, [...light, ...dear], run);
-  return (await Promise.all([run(live, node), inTime(lasting, node, 2 * grace)])).flat();
+  return (await Promise.all([run(live, node), runUnlessKnown([...light, ...dear], node)])).flat();
+}
+
+async function runUnlessKnown(rows: readonly Row[], node: BootNode): Promise<Checked[]> {
+  try {
+    return await runWithMemo(await inTime(openMemo(node), node.patience, node), rows, node, run);
+  } catch (error) {
+    return allUnfinished(rows, error);
+  }
+}
+
+function allUnfinished(rows: readonly Row[], error: unknown): Checked[] {
+  logError(error);
+  const { results } = unfinished(`not checked: the next boot (${messageOf(error)})`);
+  return rows.map(({ subject }) => ({ subject, results }));
 }
 
 function run(rows: readonly Row[], node: BootNode): Promise<Checked[]> {
-  const answerOf = async (row: Row) => {
-    if (!('predicts' in row)) return ask(row, node, { ...node.ports, signal: node.signal });
-    const answer = await row.predicts(node);
-    return 'status' in answer ? answer.results : answer;
-  };
-  return Promise.all(rows.map(row => settle(row, inTime(answerOf(row), node), node)));
+  const answerOf = async (row: Row) =>
+    'predicts' in row
+      ? resultsOf(await row.predicts(node), row)
+      : ask(row, node, { ...node.ports, signal: node.signal });
+  return Promise.all(rows.map(row => settle(row, inTime(answerOf(row), node.patience, node), node)));
 }
 
-async function inTime<Answer>(asking: Promise<Answer>, question: BootQuestion, more = grace): Promise<Answer> {
-  const limit = patienceOf(question) + more;
-  const answer = await within(asking, limit, question.ports.clock, question.signal);
+async function inTime<Answer>(
+  asking: Promise<Answer>,
+  patience: Milliseconds,
+  { ports, signal }: BootQuestion,
+): Promise<Answer> {
+  const limit = patience + grace;
+  const answer = await within(asking, limit, ports.clock, signal);
   if (answer === timedOut) throw new Error(`no answer within ${formatDuration(limit)}`);
   return answer;
 }
 
-function conclude(decided: readonly Checked[], advised: readonly Checked[]): Forecast {
-  const all = [...decided, ...advised];
+function doubtsOfFailures(decided: readonly Checked[]): Doubt[] {
+  const interrupted = describeFailures(decided.filter(isUnfinished));
+  const lasting = describeFailures(decided.filter(({ cannotKnow }) => cannotKnow));
+  return [
+    ...interrupted.map((doubt): Doubt => ({ doubt, interruption: 'unfinished' })),
+    ...lasting.map(doubt => ({ doubt })),
+  ];
+}
+
+async function conclude(
+  decided: readonly Checked[],
+  advised: readonly Checked[],
+  { config, ports, isOtherFile }: ForecastQuestion,
+): Promise<Forecast> {
+  const all = [...(isOtherFile ? decided : await withStandingAlarms(decided, ports.files)), ...advised];
   const results = checks.flatMap(row => all.find(({ subject }) => subject === row.subject)?.results ?? []);
-  const nextBoot = verdictOf([...results, ...describeFailures(decided).map(doubt => ({ doubt }))]);
+  const implicit = config.prerequisites.filter(prerequisite => prerequisite.implicit).map(({ name }) => name);
+  const nextBoot = verdictOf([...results, ...doubtsOfFailures(decided)], implicit);
 
   // A masked unit is both an error of the file and a reason against the boot. The list has it once.
-  const advisedCodes = new Set(advised.flatMap(one => one.results.filter(isFinding).map(({ code }) => code)));
+  const advisedCodes = new Set(advised.flatMap(check => check.results.filter(isFinding).map(({ code }) => code)));
   const listed = withoutConsequences(results)
     .filter(isFinding)
-    .filter(one => !isReason(one) || one.severity === 'error' || !advisedCodes.has(one.code));
+    .filter(found => !isReason(found) || found.severity === 'error' || !advisedCodes.has(found.code));
   return { nextBoot, findings: listFindings(listed, advised) };
 }

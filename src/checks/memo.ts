@@ -1,80 +1,110 @@
 /**
- * Spares monitoring the dear checks while nothing that they have read has changed. Each path that a check touches
- * through its node is an input, so a check declares only what its programs read.
+ * Spares monitoring each slow check while nothing has changed. The programs of one check read the files of others, so
+ * every path that a check touches is an input of all. Agents and `corosync -t` also have `cachedDaily`.
  */
 import { hash } from 'node:crypto';
 import { linksNow } from '../kinds/ip.ts';
 import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import type { Files } from '../ports.ts';
+import { changeTimeOf } from '../outlook/daily-cache.ts';
+import type { Files, Ports } from '../ports.ts';
 import { bootNodeOf, type BootNode } from './boot/boot-node.ts';
 import { runningSettings } from './boot/running-corosync.ts';
-import type { Row } from './list.ts';
-import { isReason, type Checked } from './result.ts';
+import { isReason, isUnfinished, type Checked } from './result.ts';
 
 /** The findings quote files that only root can read, so this file is for root too. */
 export const memoPath = '/run/muster/checked.json';
 
-/** No file shows a change in the name service or in the running firewall. A doubt may stem from a busy moment. */
-const lasts: Readonly<Record<'clear' | 'doubtful', Milliseconds>> = { clear: 3_600_000, doubtful: 600_000 };
+/** No file shows a change in the name service or in the running firewall. */
+const lifetime: Milliseconds = 3_600_000;
+const lifetimeOfDoubt: Milliseconds = 600_000;
+/** A check that did not finish gets more time, but monitoring must still end within its 20 seconds. */
+const retryPatience: Milliseconds = 12_000;
+/** After this many tries in a row, a check that hangs no longer delays every call. */
+const maxAttempts = 3;
 
-interface Memo {
+/** systemd makes this folder anew at each reload, so it stands for all unit files and their links. */
+const generatorFolder = '/run/systemd/generator';
+
+/** The time of the last change. Of some folders it matters only that they exist, and `stale` matches nothing. */
+type Stamp = Milliseconds | 'directory' | 'stale';
+
+interface Entry {
+  readonly checked: Checked;
+  readonly expiresAt: Milliseconds;
+  /** How often in a row the check has not come to its end. */
+  readonly attempts: number;
+}
+
+export interface Memo {
   readonly situation: string;
-  readonly until: Milliseconds;
-  readonly paths: readonly string[];
-  /** The time of the last change of each path, or 0 if it is missing. */
-  readonly changes: readonly Milliseconds[];
-  readonly checked: readonly Checked[];
+  /** The time of the wall clock before the first of its checks. */
+  readonly createdAt: Milliseconds;
+  readonly expiresAt: Milliseconds;
+  readonly stamps: Readonly<Record<string, Stamp>>;
+  readonly entries: readonly Entry[];
 }
 
-/** A thorough question runs the checks in any case, and so brings monitoring up to date. */
-export async function remembered(
-  node: BootNode,
+/** Returns an empty memo if an input has changed, or for a thorough question, which so brings monitoring up to date. */
+export async function openMemo(node: BootNode): Promise<Memo> {
+  const { clock } = node.ports;
+  const reading = node.isThorough ? undefined : readIfCurrent(node.ports).catch(logError);
+  const [situation, stored] = await Promise.all([situationOf(node), reading]);
+  if (stored?.situation === situation) return stored;
+  const createdAt = clock.wallTime().getTime();
+  return { situation, createdAt, expiresAt: clock.now() + lifetime, stamps: {}, entries: [] };
+}
+
+/** Runs the rows for which the memo has no answer, so that a busy node gets further with each call. */
+export async function runWithMemo<Row extends Pick<Checked, 'subject'>>(
+  memo: Memo,
   rows: readonly Row[],
+  node: BootNode,
   run: (rows: readonly Row[], node: BootNode) => Promise<Checked[]>,
-): Promise<readonly Checked[]> {
+): Promise<Checked[]> {
   const { files, clock } = node.ports;
-  const asking = node.isThorough ? undefined : recall(node).catch(logError);
-  const [situation, earlier] = await Promise.all([situationOf(node), asking]);
-  if (earlier?.situation === situation) {
-    // A check that has raised an alarm runs each time, so that any repair ends the alarm.
-    const calm = earlier.checked.filter(({ results }) => !results.some(isReason));
-    return [
-      ...calm,
-      ...(await run(
-        rows.filter(row => !calm.some(({ subject }) => subject === row.subject)),
-        node,
-      )),
-    ];
-  }
+  const reused = memo.entries.filter(({ expiresAt }) => clock.now() < expiresAt);
+  const due = rows.filter(({ subject }) => !reused.some(({ checked }) => checked.subject === subject));
+  if (due.length === 0) return reused.map(({ checked }) => checked);
 
-  const began = clock.wallTime().getTime();
-  const touched = new Set<string>();
-  const checked = await run(
-    rows,
-    await bootNodeOf({ ...node, ports: { ...node.ports, files: watched(files, touched) } }),
-  );
+  const stamps = { ...memo.stamps };
+  stamps[generatorFolder] ??= await readChangeTime(generatorFolder, files);
+  const ports = { ...node.ports, files: stampingFiles(stamps, memo.createdAt, node.ports) };
+  const patience = due.some(({ subject }) => attemptsOf(subject, memo) > 0) ? retryPatience : node.patience;
+  const fresh = await run(due, { ...(await bootNodeOf({ ...node, ports })), patience });
   node.signal.throwIfAborted();
-  if (node.isClusterUp) await keep({ situation, checked, paths: [...touched] }, began, node).catch(logError);
-  return checked;
+
+  const entries = [...reused, ...fresh.map(checked => createEntry(checked, memo, clock.now()))];
+  const text = JSON.stringify({ ...memo, stamps, entries } satisfies Memo);
+  if (node.isClusterUp) await files.write(memoPath, text, 0o600).catch(logError);
+  return entries.map(({ checked }) => checked);
 }
 
-async function keep(memo: Omit<Memo, 'until' | 'changes'>, began: Milliseconds, { ports }: BootNode): Promise<void> {
-  const { files, clock } = ports;
-  const changes = await changesOf(memo.paths, files);
-  const results = memo.checked.flatMap(one => one.results);
-  const hasMoved = changes.some(at => at > began && at <= clock.wallTime().getTime());
-  if (hasMoved) return files.remove(memoPath);
-
-  const isDoubtful = results.some(one => 'doubt' in one) || memo.checked.some(({ failure }) => failure);
-  const until = clock.now() + (isDoubtful ? lasts.doubtful : lasts.clear);
-  await files.write(memoPath, JSON.stringify({ ...memo, until, changes } satisfies Memo), 0o600);
+function attemptsOf(subject: string, { entries }: Memo): number {
+  return entries.find(({ checked }) => checked.subject === subject)?.attempts ?? 0;
 }
 
-async function recall({ ports: { files, clock } }: BootNode): Promise<Memo | undefined> {
-  const memo = JSON.parse((await files.read(memoPath)) ?? '') as Memo;
-  if (clock.now() >= memo.until) return undefined;
-  return (await changesOf(memo.paths, files)).join() === memo.changes.join() ? memo : undefined;
+function createEntry(checked: Checked, memo: Memo, now: Milliseconds): Entry {
+  const isInterrupted = isUnfinished(checked) || checked.results.some(result => 'interruption' in result);
+  const attempts = isInterrupted ? attemptsOf(checked.subject, memo) + 1 : 0;
+  return { checked, attempts, expiresAt: now + lifetimeOf(checked, attempts) };
+}
+
+function lifetimeOf({ results, failure }: Checked, attempts: number): Milliseconds {
+  // A check that has raised an alarm runs each time, so that any repair ends the alarm.
+  if (results.some(isReason)) return 0;
+  if (attempts > 0 && attempts < maxAttempts) return 0;
+  return failure !== undefined || results.some(result => 'doubt' in result) ? lifetimeOfDoubt : lifetime;
+}
+
+async function readIfCurrent({ files, clock }: Ports): Promise<Memo | undefined> {
+  // Version 0.4.0 has stored other fields here.
+  const memo = JSON.parse((await files.read(memoPath, Infinity)) ?? '{}') as Memo | { readonly entries?: never };
+  if (memo.entries === undefined || clock.now() >= memo.expiresAt) return undefined;
+  const matches = Object.entries(memo.stamps).map(
+    async ([path, stamp]) => stamp === (await (stamp === 'directory' ? files.type(path) : readChangeTime(path, files))),
+  );
+  return (await Promise.all(matches)).includes(false) ? undefined : memo;
 }
 
 /** Returns a digest of the inputs that are no files. */
@@ -91,27 +121,35 @@ async function situationOf(node: BootNode): Promise<string> {
   );
 }
 
-function changesOf(paths: readonly string[], files: Files): Promise<Milliseconds[]> {
-  async function changeOf(path: string): Promise<Milliseconds> {
-    const entry = await files.entry(path);
-    if (entry?.type !== 'symlink') return entry?.changedAt ?? 0;
-    const real = await files.realPath(path);
-    return real === undefined ? 0 : Math.max(entry.changedAt, (await files.entry(real))?.changedAt ?? 0);
-  }
-  return Promise.all(paths.map(changeOf));
+function readChangeTime(path: string, files: Files): Promise<Milliseconds> {
+  return changeTimeOf(path, files).catch(logErrorAndUse(-1));
 }
 
-function watched(files: Files, touched: Set<string>): Files {
-  const note = (path: string) => {
-    // The times in these file systems say nothing about the next boot.
-    if (!/^\/(proc|sys|run)\//.test(path)) touched.add(path);
+/** Returns files that add each path to `stamps` before they read it. */
+function stampingFiles(stamps: Record<string, Stamp>, createdAt: Milliseconds, { files, clock }: Ports): Files {
+  // The times in these file systems say nothing about the next boot.
+  const needsStamp = (path: string) =>
+    !/^\/(proc|sys|run)\//.test(path) && (stamps[path] ?? 'directory') === 'directory';
+
+  async function stamp(path: string): Promise<string> {
+    if (!needsStamp(path)) return path;
+    const changedAt = await readChangeTime(path, files);
+    // The program of another check may have read the file before this change.
+    const isNewer = changedAt > createdAt && changedAt <= clock.wallTime().getTime();
+    stamps[path] = isNewer ? 'stale' : changedAt;
     return path;
-  };
+  }
+
   return {
     ...files,
-    read: (path, ...rest) => files.read(note(path), ...rest),
-    type: path => files.type(note(path)),
-    list: path => files.list(note(path)),
-    entry: path => files.entry(note(path)),
+    read: async (path, ...rest) => files.read(await stamp(path), ...rest),
+    list: async path => files.list(await stamp(path)),
+    entry: async path => files.entry(await stamp(path)),
+    async type(path) {
+      const type = await files.type(path);
+      if (type !== 'directory') await stamp(path);
+      else if (needsStamp(path)) stamps[path] = type;
+      return type;
+    },
   };
 }

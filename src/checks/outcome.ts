@@ -1,4 +1,5 @@
 /** How a check of the next boot ends. A check has to say that it has passed, so silence is never a promise. */
+import type { Finding } from '../messages/findings.ts';
 import type { Doubt, Judged, Result } from './result.ts';
 
 /** The worst comes first. The two in the middle both mean "not checked". */
@@ -20,7 +21,7 @@ export function passedWith(...advice: readonly Result[]): Outcome {
   return { status: 'passed', results: advice };
 }
 
-/** `limit` follows the words "muster does not check". */
+/** `limit` follows the words "it cannot check". */
 export function passedWithLimit(limit: string): Outcome {
   return passedWith({ limit });
 }
@@ -33,6 +34,11 @@ export function failed(...alarms: readonly [Judged, ...Judged[]]): Outcome {
 /** muster does not read the tool, or cannot judge its answer. Asking again would not help. */
 export function cannotKnow(doubt: string | Doubt): Outcome {
   return { status: 'cannot-know', results: [asDoubt(doubt)] };
+}
+
+/** The finding is certain, but muster cannot know what it does to the next boot. */
+export function cannotKnowEffect(finding: Finding): Outcome {
+  return { status: 'cannot-know', results: [{ ...finding, nextBoot: { is: 'unknown' } }] };
 }
 
 /** The check has timed out or crashed. */

@@ -41,6 +41,13 @@ export interface Checked {
   readonly results: readonly Result[];
   /** Why the check has given no answer. */
   readonly failure?: string;
+  /** True if asking again would end in the same failure. */
+  readonly cannotKnow?: true;
+}
+
+/** True if the check as a whole has timed out or crashed. */
+export function isUnfinished({ failure, cannotKnow }: Checked): boolean {
+  return failure !== undefined && !cannotKnow;
 }
 
 export const down: Effect = { is: 'stays-down' };

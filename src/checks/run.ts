@@ -7,12 +7,15 @@ import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { messageOf } from '../lib/text.ts';
 import type { Finding, Obstacle } from '../messages/findings.ts';
 import { notChecked } from '../messages/not-checked.ts';
+import { CannotKnowError } from '../outlook/owners.ts';
 import type { Ports } from '../ports.ts';
 import { unchecked } from './cluster/obstacles.ts';
 import type { Examined } from './cluster/resources/examine.ts';
 import { checks, type Row, type Tools } from './list.ts';
 import type { NodeFacts } from './node-facts.ts';
+import type { Outcome } from './outcome.ts';
 import { isFinding, withoutEffect, type Checked, type Result } from './result.ts';
+import type { FoundObstacles } from './standing-alarms.ts';
 
 /** Runs all checks that need neither root nor a running cluster. */
 export function findingsByHand(node: NodeFacts, tools: Tools): Promise<Finding[]> {
@@ -43,8 +46,13 @@ async function findingsOf(rows: readonly Row[], node: NodeFacts, tools: Tools): 
 
 export async function ask(row: Row, node: NodeFacts, tools?: Tools): Promise<readonly Result[]> {
   if ('advises' in row) return row.advises(node, tools);
-  const answer = 'decides' in row ? await row.decides(node, tools) : [];
-  return 'status' in answer ? answer.results : answer;
+  return 'decides' in row ? resultsOf(await row.decides(node, tools), row) : [];
+}
+
+/** The verdict reads only results, so a check that has not passed must leave one that rules out "starts". */
+export function resultsOf({ status, results }: Outcome, { subject }: Pick<Row, 'subject'>): readonly Result[] {
+  const isExplained = results.some(result => 'doubt' in result || 'nextBoot' in result);
+  return status === 'passed' || isExplained ? results : [...results, { doubt: `not checked: ${subject}` }];
 }
 
 /** Never rejects. The remedies name the tool that this node has. */
@@ -59,7 +67,12 @@ export async function settle(
     return { subject, results: await Promise.all((await asking).map(translate)) };
   } catch (error) {
     logError(error);
-    return { subject, results: [], failure: messageOf(error) };
+    return {
+      subject,
+      results: [],
+      failure: messageOf(error),
+      ...(error instanceof CannotKnowError && { cannotKnow: true }),
+    };
   }
 }
 
@@ -98,21 +111,31 @@ export async function findObstacles(
 const examineTimeout: Milliseconds = 60_000;
 
 /** Runs the checks of a node whose daemons run. It never rejects. */
-export async function examineRunningNode(running: Running, ports: Ports, signal: AbortSignal): Promise<Examined> {
+export async function examineRunningNode(
+  running: Running,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<Examined & { readonly byCheck: readonly FoundObstacles[] }> {
   const rows = checks.filter(row => 'examines' in row);
   const all = await Promise.all(
     rows.map(async ({ examines, subject }) => {
       try {
         const examined = await within(examines(running, ports, signal), examineTimeout, ports.clock, signal);
         if (examined === timedOut) throw new Error(`no answer within ${formatDuration(examineTimeout)}`);
-        return examined;
+        const obstacles = await Promise.all(examined.obstacles.map(obstacle => withOwnTool(obstacle, ports)));
+        return { ...examined, obstacles, subject };
       } catch (error) {
-        return unchecked(subject, error);
+        return { ...unchecked(subject, error), subject };
       }
     }),
   );
   return {
-    obstacles: await Promise.all(all.flatMap(({ obstacles }) => obstacles.map(one => withOwnTool(one, ports)))),
+    obstacles: all.flatMap(({ obstacles }) => obstacles),
+    byCheck: all.map(({ subject, obstacles, failures = [] }) => ({
+      subject,
+      obstacles,
+      isFinished: failures.length === 0,
+    })),
     choices: all.flatMap(({ choices }) => choices),
     failCounts: all.flatMap(({ failCounts }) => failCounts),
     failures: all.flatMap(({ failures = [] }) => failures),

@@ -5,19 +5,26 @@ import { isFinding, isReason, withoutEffect, type Doubt, type Effect, type Judge
 
 type Verdict = Pick<NextBoot, 'outcome' | 'summary'>;
 
-export function verdictOf(all: readonly Result[]): NextBoot {
+/** `implicit` names the prerequisites that the daemons need even without muster. */
+export function verdictOf(all: readonly Result[], implicit: readonly string[] = []): NextBoot {
   const results = withoutConsequences(all);
   const reasons = results.filter(isFinding).filter(isReason);
   const doubts = results.flatMap(doubtIn);
   const hasMuster = !results.some(result => 'startedBy' in result);
   const effects = reasons.flatMap(({ nextBoot }) => nextBoot ?? []);
+  const unfinished = doubts.filter(({ interruption }) => interruption === 'unfinished');
   const limits = new Set(results.flatMap(result => ('limit' in result ? result.limit : [])));
   return {
-    ...(failureOf(effects, hasMuster) ?? startOf(doubts, hasMuster)),
+    ...(failureOf(effects, hasMuster) ?? startOf(doubts, hasMuster, implicit)),
     reasons: reasons.map(withoutEffect),
-    unknown: doubts.map(({ doubt, prerequisite }) => (prerequisite ? `${prerequisite}: ${doubt}` : doubt)),
+    unknown: describeDoubts(doubts),
+    ...(unfinished.length > 0 && { unfinished: describeDoubts(unfinished) }),
     ...(limits.size > 0 && { limits: [...limits] }),
   };
+}
+
+function describeDoubts(doubts: readonly Doubt[]): string[] {
+  return [...new Set(doubts.map(({ doubt, prerequisite }) => (prerequisite ? `${prerequisite}: ${doubt}` : doubt)))];
 }
 
 export function cannotTell(doubt: string): NextBoot {
@@ -29,9 +36,12 @@ export function cannotTell(doubt: string): NextBoot {
  * be wrong for a resource, so only the circle counts.
  */
 export function withoutConsequences(results: readonly Result[]): Result[] {
-  const isCircle = (one: Result): one is Judged => isFinding(one) && ['circular', 'deadlock'].includes(one.code);
+  const isCircle = (result: Result): result is Judged =>
+    isFinding(result) && ['circular', 'deadlock'].includes(result.code);
   const inCircles = new Set(results.filter(isCircle).map(({ prerequisite }) => prerequisite));
-  return results.filter(one => isCircle(one) || !('prerequisite' in one && inCircles.has(one.prerequisite)));
+  return results.filter(
+    result => isCircle(result) || !('prerequisite' in result && inCircles.has(result.prerequisite)),
+  );
 }
 
 function doubtIn(result: Result): Doubt[] {
@@ -62,11 +72,12 @@ function failureOf(effects: readonly Effect[], hasMuster: boolean): Verdict | un
   return summary === undefined ? undefined : { outcome: 'stays-down', summary };
 }
 
-function startOf(doubts: readonly Doubt[], hasMuster: boolean): Verdict {
+function startOf(doubts: readonly Doubt[], hasMuster: boolean, implicit: readonly string[]): Verdict {
   const names = doubts.flatMap(({ prerequisite }) => prerequisite ?? []);
-  const { summary = 'this node may start, but muster cannot tell' } = doubts.find(one => one.summary) ?? {};
+  const { summary = 'this node may start, but muster cannot tell' } = doubts.find(doubt => doubt.summary) ?? {};
   if (names.length < doubts.length) return { outcome: 'unknown', summary };
-  if (!hasMuster) return { outcome: 'starts', summary: 'systemd starts the cluster without muster' };
+  const isOpen = doubts.some(({ prerequisite = '', interruption }) => interruption ?? implicit.includes(prerequisite));
+  if (!hasMuster && !isOpen) return { outcome: 'starts', summary: 'systemd starts the cluster without muster' };
   if (names.length === 0) return { outcome: 'starts', summary: 'this node starts' };
 
   const condition = `${joinNames(names, mostNamed)} ${names.length === 1 ? 'is' : 'are'} met`;

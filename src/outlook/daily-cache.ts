@@ -21,10 +21,15 @@ interface Entry<Answer> {
   readonly answer?: Answer;
   /** True if the last answer that the program has given was an alarm. */
   readonly wasAlarm: boolean;
+  /** The time-outs in a row with these inputs. */
+  readonly timeouts: number;
 }
 
 const day: Milliseconds = 86_400_000;
-const retryDelay: Milliseconds = 600_000;
+/** A time-out may stem from a busy moment, but some programs never finish. */
+const retryDelays: readonly Milliseconds[] = [0, 600_000, 3_600_000, 21_600_000];
+/** An alarm that stands needs an answer to end. */
+const maxDelayAfterAlarm: Milliseconds = 600_000;
 
 /** A mere query of rpm touches the other files of its folder. */
 const packageDatabases = [
@@ -51,19 +56,20 @@ export async function cachedDaily<Answer>(
   if (isSame && !isThorough && clock.now() < earlier.expiresAt) return earlier.answer as Answer;
 
   const answer = await run();
-  const store = (lifetime: Milliseconds, wasAlarm: boolean) => {
-    const entry: Entry<Answer> = { digest, expiresAt: clock.now() + lifetime, answer, wasAlarm };
-    return files.write(path, JSON.stringify(entry), 0o600).catch(logError);
-  };
-  if (answer === undefined || answer === null) {
-    // One time-out may stem from a busy moment, and an alarm that stands needs an answer to end.
-    const wasAlarm = earlier?.wasAlarm ?? false;
-    const isRepeated = isSame && earlier.answer === undefined;
-    await store(isRepeated && !wasAlarm ? day : retryDelay, wasAlarm);
-  } else {
-    await store(isAlarm(answer) ? 0 : day, isAlarm(answer));
-  }
+  const earlierTimeouts = isSame ? earlier.timeouts : 0;
+  const state =
+    answer === undefined || answer === null
+      ? { wasAlarm: earlier?.wasAlarm ?? false, timeouts: earlierTimeouts + 1 }
+      : { wasAlarm: isAlarm(answer), timeouts: 0 };
+  const entry: Entry<Answer> = { ...state, digest, answer, expiresAt: clock.now() + lifetimeOf(state) };
+  await files.write(path, JSON.stringify(entry), 0o600).catch(logError);
   return answer;
+}
+
+function lifetimeOf({ wasAlarm, timeouts }: Pick<Entry<unknown>, 'wasAlarm' | 'timeouts'>): Milliseconds {
+  if (timeouts === 0) return wasAlarm ? 0 : day;
+  const delay = retryDelays[timeouts - 1] ?? day;
+  return wasAlarm ? Math.min(delay, maxDelayAfterAlarm) : delay;
 }
 
 async function readEntry<Answer>(path: string, files: Files): Promise<Entry<Answer> | undefined> {

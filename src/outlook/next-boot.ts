@@ -5,8 +5,9 @@
 import type { Finding } from '../messages/findings.ts';
 
 /**
- * `unknown` means that nothing speaks against a start, but muster cannot predict some prerequisites. `stays-down` means
- * that the cluster is enabled, but is held or cannot start. `disabled` means that nothing would start the cluster.
+ * `unknown` means that nothing speaks against a start, but something is not checked. `stays-down` means that the node is
+ * held, cannot start, could not run a resource or would harm its peers. `disabled` means that nothing would start the
+ * cluster.
  */
 export const nextBootOutcomes = ['starts', 'unknown', 'waits', 'stays-down', 'disabled'] as const;
 
@@ -17,6 +18,8 @@ export interface NextBoot {
   readonly reasons: readonly Finding[];
   /** One line for each thing that muster cannot predict. */
   readonly unknown: readonly string[];
+  /** The lines of `unknown` whose check has timed out or crashed. */
+  readonly unfinished?: readonly string[];
   /** What this node cannot see although it is sound. */
   readonly limits?: readonly string[];
 }

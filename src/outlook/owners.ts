@@ -7,20 +7,25 @@ export type Asker = Pick<RunningNode, 'ports' | 'signal'>;
 /** Ends a check as "cannot know". Any other error means that the check did not finish. */
 export class CannotKnowError extends Error {}
 
+/** A shell reports SIGKILL and SIGTERM of its child in this way. */
+const killedStatuses = [137, 143];
+
 /** Throws if the program is missing or slow, which makes the verdict `unknown`. */
 export async function askOwner(argv: readonly string[], { ports, signal }: Asker): Promise<CommandResult> {
   const result = await ports.commands.run(argv, { timeout: 25_000, signal, maxOutput: 32 * 1024 * 1024 });
   const [program = ''] = argv;
   if (result.spawnError === 'ENOENT') throw new CannotKnowError(`${program} is not installed`);
-  if (result.exitCode === undefined) throw new Error(`${program} gave no answer`);
-  if (result.exitCode >= 125 || result.stderr.startsWith('unshare:')) throw new Error(firstLineOf(result));
+  if (result.spawnError === 'EACCES') throw new CannotKnowError(`${program} is not executable`);
+  if (result.exitCode === undefined || killedStatuses.includes(result.exitCode))
+    throw new Error(`${program} gave no answer`);
+  if (result.exitCode >= 125 || result.stderr.startsWith('unshare:')) throw new CannotKnowError(firstLineOf(result));
   return result;
 }
 
 /** Returns the output of a program. Throws unless it succeeds. */
 export async function outputOf(argv: readonly string[], asker: Asker): Promise<string> {
   const result = await askOwner(argv, asker);
-  if (result.exitCode !== 0) throw new Error(`${argv[0] ?? ''}: ${firstLineOf(result)}`);
+  if (result.exitCode !== 0) throw new CannotKnowError(`${argv[0] ?? ''}: ${firstLineOf(result)}`);
   return result.stdout;
 }
 

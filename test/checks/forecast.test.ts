@@ -237,7 +237,11 @@ describe('without an answer from systemd', () => {
     ['the bus is gone', failing],
     ['no answer within 10s', () => new Promise<never>(() => undefined)],
   ])('muster cannot tell, and says why: %s', async (reason, unit) => {
-    expect(await forecastWith(unit)).toMatchObject({ outcome: 'unknown', reasons: [], unknown: [reason] });
+    expect(await forecastWith(unit)).toMatchObject({
+      outcome: 'unknown',
+      reasons: [],
+      unfinished: [`not checked: the next boot (${reason})`],
+    });
   });
 
   it('a cancelled question gets no verdict', async () => {
@@ -260,4 +264,46 @@ it('advises no start of a target that systemd would refuse', async () => {
   const units = { 'time-sync.target': { refuseManualStart: true } };
   const { reasons } = await nextBootOf({ it: 'unit: time-sync.target, start: true', units });
   expect(reasons).toMatchObject([{ code: 'unit-not-at-boot', remedy: expect.stringContaining('clock: synchronised') }]);
+});
+
+describe('a check that does not finish', () => {
+  const withProbe = (answer: object): Setup => ({
+    it: 'command: [probe], tryTimeout: 1h',
+    lastBoot: 'met',
+    commands: { probe: answer },
+  });
+
+  it.each<[string, Setup]>([
+    ['its program hangs', withProbe({ takes: Infinity })],
+    ['an input has changed too', { ...withProbe({ takes: Infinity }), changed: ['/etc/hosts'] }],
+    ['the memo cannot be compared', { ...withProbe({}), commands: { 'corosync-cmapctl': { takes: Infinity } } }],
+  ])('leaves its alarm if %s', async (_, busy) => {
+    const written = new Map<string, string>();
+    await nextBootOf({ ...withProbe({ exitCode: 1 }), written });
+    expect(await nextBootOf({ ...busy, written, isQuick: true })).toMatchObject({
+      outcome: 'waits',
+      unfinished: expect.any(Array),
+    });
+    expect(await answerOf({ ...withProbe({}), written, isQuick: true })).toBe('starts');
+    expect(await answerOf({ ...busy, written })).toBe('unknown');
+  });
+
+  it('gets its answer at the next call', async () => {
+    const slow = { ...withProbe({ takes: 11_000 }), written: new Map<string, string>(), isQuick: true };
+    expect([await answerOf(slow), await answerOf(slow)]).toEqual(['unknown', 'starts']);
+  });
+
+  it.each([
+    [{ takes: Infinity }, true],
+    [{ exitCode: 127 }, false],
+  ])('is one whose tool has %j: %s', async (answer, isUnfinished) => {
+    const { outcome, unfinished } = await nextBootOf({ commands: { 'corosync-cmapctl': answer } });
+    expect([outcome, unfinished !== undefined]).toEqual(['unknown', isUnfinished]);
+  });
+});
+
+it('promises nothing for a corosync.conf that only corosync understands', async () => {
+  const { reasons, unknown } = await nextBootOf({ files: { [usualConf]: 'totem {\n' } });
+  expect(reasons).toEqual([]);
+  expect(unknown).toContain('muster cannot parse corosync.conf');
 });

@@ -1,26 +1,141 @@
-import { expect, it } from 'vitest';
-import { memoPath } from '../../src/checks/memo.ts';
+import { beforeEach, expect, it, vi } from 'vitest';
+import { memoPath, openMemo, runWithMemo } from '../../src/checks/memo.ts';
+import { cannotKnow, noAnswer, unfinished } from '../../src/checks/outcome.ts';
+import { alarm, type Checked } from '../../src/checks/result.ts';
+import type { Files } from '../../src/ports.ts';
 import { nextBootOf, type Setup } from '../outlook/support/running-node.ts';
+import { ChangingNode } from './support/changing-node.ts';
 
-it.each<[string, boolean, Setup, Setup]>([
-  ['nothing has changed', false, {}, {}],
-  ['an unrelated file has changed', false, {}, { changed: ['/etc/motd'] }],
-  ['an input has changed', true, {}, { changed: ['/etc/hosts'] }],
-  ['the prerequisites have changed', true, {}, { it: 'path: /etc' }],
-  [
-    'corosync has other members',
-    true,
-    {},
-    { commands: { 'corosync-cmapctl': { stdout: 'runtime.members.2.status (str) = left' } } },
-  ],
-  ['the last answer was an alarm', true, { commands: { 'corosync -t': { exitCode: 8, stderr: 'parser error' } } }, {}],
-  ['the memo is damaged', true, {}, { files: { [memoPath]: '{}' } }],
-  ['muster plan asks', true, {}, { isQuick: false }],
-])('if %s, the dear checks run again: %s', async (_, isRepeated, first, second) => {
-  const written = new Map<string, string>();
-  await nextBootOf({ written, ...first });
-  const { calls } = await nextBootOf({ written, isQuick: true, ...second });
-  expect(calls.includes('corosync -t')).toBe(isRepeated);
+let node: ChangingNode;
+beforeEach(() => {
+  node = new ChangingNode();
+});
+
+interface Question {
+  /** How the check `a` ends. `b` always passes. */
+  readonly end?: Partial<Checked>;
+  readonly reads?: (files: Files) => unknown;
+  readonly isThorough?: boolean;
+}
+
+/** Returns the checks that have run, and their time limit. */
+async function ask({ end, reads, isThorough }: Question = {}): Promise<string> {
+  const boot = await node.bootNode(isThorough);
+  const rows: Checked[] = [
+    { subject: 'a', results: [], ...end },
+    { subject: 'b', results: [] },
+  ];
+  let ran = '';
+  const checked = await runWithMemo(
+    await node.host.clock.run(openMemo(boot)),
+    rows,
+    boot,
+    async (due, { files, patience }) => {
+      await reads?.(files);
+      ran = `${due.map(({ subject }) => subject).join('')} ${patience / 1000}s`;
+      return [...due];
+    },
+  );
+  expect(checked.toSorted((a, b) => a.subject.localeCompare(b.subject))).toEqual(rows);
+  return ran;
+}
+
+it.each<[string, () => unknown]>([
+  ['other prerequisites', () => (node.file = 'prerequisites: [a.service]')],
+  ['other members', () => (node.cmap = 'runtime.members.2.status (str) = left')],
+  ['a new address', () => node.host.links.set('eth0', { up: true, carrier: true, addresses: ['10.0.0.1'] })],
+  ['a restart', () => (node.units['pacemaker.service'] = { activeState: 'active', invocationId: 'new' })],
+  ['a stop', () => (node.units['pacemaker.service'] = {})],
+  ['a reload of systemd', () => node.touch('/run/systemd/generator')],
+  ['damage to the memo', () => node.written.set(memoPath, { text: '{' })],
+])('all checks run again after %s', async (_, change) => {
+  expect([await ask(), await ask()]).toEqual(['ab 7s', '']);
+  change();
+  expect(await ask()).toBe('ab 7s');
+});
+
+it.each([
+  [['read'], '/etc/a', 'file', 'file', true],
+  [['entry'], '/etc/a', 'directory', 'directory', true],
+  [['list'], '/etc/a', 'directory', 'directory', true],
+  [['type'], '/etc/a', 'file', 'file', true],
+  [['type'], '/srv/a', 'directory', 'directory', false],
+  [['type'], '/srv/a', 'directory', 'file', true],
+  [['type', 'list'], '/srv/a', 'directory', 'directory', true],
+  [['list', 'type'], '/srv/a', 'directory', 'directory', true],
+  [[], '/etc/a', 'file', 'file', false],
+  [['read'], '/proc/a', 'file', 'file', false],
+  [['read'], '/sys/a', 'file', 'file', false],
+  [['read'], '/run/a', 'file', 'file', false],
+  [['read'], '/running/sys/a', 'file', 'file', true],
+] as const)('after %j of %s, a change from %s to %s counts: %s', async (methods, path, before, after, counts) => {
+  node.touch(path, { type: before });
+  await ask({
+    async reads(files) {
+      for (const method of methods) await files[method](path);
+    },
+  });
+  expect(await ask()).toBe('');
+  node.touch(path, { type: after });
+  expect(await ask()).toBe(counts ? 'ab 7s' : '');
+});
+
+it.each([
+  ['has changed during the checks', {}, 'ab 7s'],
+  ['has a date in the future', { changedAt: 1e12 }, ''],
+])('after a file that %s', async (_, entry, ran) => {
+  await ask({
+    reads(files) {
+      node.touch('/etc/a', entry);
+      return files.read('/etc/a');
+    },
+  });
+  expect(await ask()).toBe(ran);
+});
+
+it.each<[string, number, Partial<Checked>, string]>([
+  ['a pass', 60, {}, 'ab 7s'],
+  ['a doubt', 10, cannotKnow('wicked'), 'a 7s'],
+  ['a missing tool', 10, { failure: 'no nft', cannotKnow: true }, 'a 7s'],
+  ['an alarm', 0, { results: [alarm('unmet-now', '', '')] }, 'a 7s'],
+])('keeps %s for %i minutes', async (_, minutes, end, ran) => {
+  await ask({ end });
+  node.now += minutes * 60_000 - 1;
+  expect(await ask({ end })).toBe('');
+  node.now++;
+  expect(await ask()).toBe(ran);
+});
+
+it.each([{ failure: 'slow' }, unfinished('slow'), noAnswer('slow')])(
+  'repeats only the check with %j, and gives it longer',
+  async end => {
+    for (const ran of ['ab 7s', 'a 12s', 'a 12s', '']) expect(await ask({ end })).toBe(ran);
+    node.now += 600_000;
+    expect([await ask(), await ask()]).toEqual(['a 12s', '']);
+    node.now += 3_000_000;
+    expect(await ask()).toBe('ab 7s');
+  },
+);
+
+it('keeps the inputs of the checks that it does not repeat', async () => {
+  await ask({ end: unfinished('slow'), reads: files => files.read('/etc/a') });
+  await ask();
+  node.touch('/etc/a');
+  expect(await ask()).toBe('ab 7s');
+});
+
+it('runs all for a thorough question, and stores the answers for root alone', async () => {
+  const end = cannotKnow('new');
+  expect([await ask(), await ask({ end, isThorough: true }), await ask({ end })]).toEqual(['ab 7s', 'ab 30s', '']);
+  expect(node.written.get('/run/muster/checked.json')?.mode).toBe(0o600);
+});
+
+it.each<[string, () => unknown]>([
+  ['the cluster is down', () => (node.units['pacemaker.service'] = {})],
+  ['the disk is full', () => vi.spyOn(node.files, 'write').mockRejectedValue(new Error('ENOSPC'))],
+])('answers and keeps nothing if %s', async (_, change) => {
+  change();
+  expect([await ask(), await ask()]).toEqual(['ab 7s', 'ab 7s']);
 });
 
 it.each<[string, boolean, Setup, Setup]>([

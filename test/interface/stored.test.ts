@@ -177,15 +177,10 @@ describe('the files that are new in 0.4.0', () => {
     expect(unknown.join().includes(path)).toBe(hasChanged);
   });
 
-  test('checked.json is replaced if the node has changed, and otherwise gives its results', async () => {
+  test('checked.json is replaced', async () => {
     const written = new Map([[memoPath, stored('checked.json')]]);
-    expect((await nextBootOf({ written, isQuick: true })).calls).toContain('corosync -t');
-
-    const { checked } = JSON.parse(stored('checked.json')) as { readonly checked: unknown };
-    written.set(memoPath, JSON.stringify({ ...(JSON.parse(written.get(memoPath)!) as object), checked }));
-    const { calls, reasons } = await nextBootOf({ written, isQuick: true });
-    expect(calls).not.toContain('corosync -t');
-    expect(reasons).toEqual([]);
+    expect((await nextBootOf({ written, isQuick: true })).outcome).toBe('starts');
+    expect(written.get(memoPath)).not.toBe(stored('checked.json'));
   });
 
   test('guard/crashes counts as a crash in a row', async () => {

@@ -9,13 +9,14 @@ import { millisecondsOf } from '../../lib/iso-time.ts';
 import { wallTimeOf } from '../../outlook/changes.ts';
 import { startsAtBoot, whyUnusable } from '../../outlook/units.ts';
 import { isUp } from '../../systemd/systemd.ts';
-import { collect, type NodeFacts } from '../node-facts.ts';
-import { alarm, down, withoutMuster, withoutResource, type Effect, type Result } from '../result.ts';
+import type { NodeFacts } from '../node-facts.ts';
+import { cannotKnow, combine, failed, passed, passedWith, type Outcome } from '../outcome.ts';
+import { alarm, down, withoutMuster, withoutResource, type Effect } from '../result.ts';
 import { describeStarter } from '../starters/advice.ts';
 import { findOtherStarters } from '../starters/findings.ts';
 import type { BootNode } from './boot-node.ts';
 
-export async function checkStarter(node: BootNode): Promise<Result[]> {
+export async function checkStarter(node: BootNode): Promise<Outcome> {
   if (!(await startsAtBoot('multi-user.target', node)))
     return nobody(
       'the default target of systemd does not lead to multi-user.target',
@@ -24,15 +25,15 @@ export async function checkStarter(node: BootNode): Promise<Result[]> {
 
   const { unitFileState, loadState } = await node.unit(bootUnit);
   if (unitFileState === 'enabled' && loadState === 'loaded') {
-    if (!(await isClusterDisabled(node.config, { files: node.files, systemd: node }))) return [];
+    if (!(await isClusterDisabled(node.config, { files: node.files, systemd: node }))) return passed;
     return unlessScripted('the cluster is disabled on this node', enableCluster(node.config.services), node);
   }
-  if (await startsAtBoot(node.lastDaemon, node)) return [withoutMuster];
+  if (await startsAtBoot(node.lastDaemon, node)) return passedWith(withoutMuster);
   return unlessScripted(`neither ${bootUnit} nor ${node.lastDaemon} is enabled`, 'muster install', node);
 }
 
 /** muster cannot tell whether a script reaches its line, so a start script leaves the verdict open. */
-async function unlessScripted(message: string, command: string, node: BootNode): Promise<Result[]> {
+async function unlessScripted(message: string, command: string, node: BootNode): Promise<Outcome> {
   // The search reads every unit and script of the boot, which monitoring should not pay for each minute.
   if (!node.isThorough)
     return nobody(message, command, { is: 'disabled', summary: 'neither systemd nor muster would start the cluster' });
@@ -41,15 +42,16 @@ async function unlessScripted(message: string, command: string, node: BootNode):
   const summary = 'a script or a timer may start the cluster without muster';
   const doubts = found.starters.map(describeStarter);
   if (found.triggeredUnits.has(node.lastDaemon)) doubts.push(`a timer or a path unit starts ${node.lastDaemon}`);
-  if (doubts.length > 0) return [withoutMuster, ...doubts.map(doubt => ({ doubt, summary }))];
+  if (doubts.length > 0)
+    return combine([passedWith(withoutMuster), ...doubts.map(doubt => cannotKnow({ doubt, summary }))]);
 
   if (found.unexplained === undefined && found.failures.length === 0) return nobody(message, command);
   return nobody(message, command, { is: 'disabled', summary: 'nothing that muster can see would start the cluster' });
 }
 
-function nobody(message: string, command: string, nextBoot: Effect = { is: 'disabled' }): Result[] {
+function nobody(message: string, command: string, nextBoot: Effect = { is: 'disabled' }): Outcome {
   const remedy = `to start it at boot: ${command}`;
-  return [{ code: 'not-at-boot', severity: 'note', message, remedy, nextBoot }];
+  return failed({ code: 'not-at-boot', severity: 'note', message, remedy, nextBoot });
 }
 
 /** Returns the services without which the cluster stays down. */
@@ -63,29 +65,30 @@ export function withoutService(unit: string, { services }: NodeFacts): Effect {
   return lastOfTheCluster(services) === undefined ? withoutResource(unit) : down;
 }
 
-export function checkServicesLoad(node: BootNode): Promise<Result[]> {
-  return collect(vitalServices(node.config), async unit => {
+export async function checkServicesLoad(node: BootNode): Promise<Outcome> {
+  const parts = vitalServices(node.config).map(async unit => {
     const outlook = await whyUnusable(await node.unit(unit), node);
-    return outlook?.is === 'lost'
-      ? [alarm(outlook.code, outlook.reason, outlook.remedy, withoutService(unit, node))]
-      : [];
+    if (outlook === undefined || outlook.is === 'returns') return passed;
+    if (outlook.is === 'unknown') return cannotKnow(outlook.reason);
+    return failed(alarm(outlook.code, outlook.reason, outlook.remedy, withoutService(unit, node)));
   });
+  return combine(await Promise.all(parts));
 }
 
-export async function checkHold(node: BootNode): Promise<Result[]> {
+export async function checkHold(node: BootNode): Promise<Outcome> {
   const { held, trouble } = await node.guard.look();
   // muster-guard.service records a clean shutdown only when it stops, so a running node looks as if it had crashed.
   // muster ignores that, unless the unit cannot use its state folder and so could not record the shutdown.
-  if (held === undefined || (trouble === undefined && isUp(await node.unit(guardUnit)))) return [];
-  return [alarm('would-be-held', `the rejoin guard would hold this node: ${held.reason}`, held.advice)];
+  if (held === undefined || (trouble === undefined && isUp(await node.unit(guardUnit)))) return passed;
+  return failed(alarm('would-be-held', `the rejoin guard would hold this node: ${held.reason}`, held.advice));
 }
 
 /** A failed start overrules all checks until the cluster has started again. */
-export async function checkLastStart(node: BootNode): Promise<Result[]> {
+export async function checkLastStart(node: BootNode): Promise<Outcome> {
   const run = await node.lastBootRun();
-  if (run?.outcome !== 'failed') return [];
+  if (run?.outcome !== 'failed') return passed;
   const { inactiveExitAt } = await node.unit(node.lastDaemon);
   const failedAt = millisecondsOf(run.startedAt) + run.durationMs;
-  if (node.isClusterUp && wallTimeOf(inactiveExitAt, node.ports.clock) > failedAt) return [];
-  return [{ doubt: `the last start has failed: ${run.reason}` }];
+  if (node.isClusterUp && wallTimeOf(inactiveExitAt, node.ports.clock) > failedAt) return passed;
+  return cannotKnow(`the last start has failed: ${run.reason}`);
 }

@@ -12,7 +12,8 @@ import { startersOf, type UnitFacts } from '../../systemd/systemd.ts';
 import { toPullIn, unmetKernelCondition, whyKeptByKernel, whyNotLoaded } from '../../systemd/failures.ts';
 import { clusterProvides } from '../cluster-provides.ts';
 import { collect, factsOfThoseDown, waysFrom, type NodeFacts } from '../node-facts.ts';
-import type { Judged } from '../result.ts';
+import { cannotKnowEffect, combine, passed, type Outcome } from '../outcome.ts';
+import { chooseRole, mixesRoles } from './unlisted-daemons.ts';
 
 /** Finds services and prerequisites that systemd cannot start, and prerequisites that nothing starts. */
 export async function checkUnits(node: NodeFacts): Promise<Finding[]> {
@@ -185,35 +186,38 @@ export function removeOrder(way: readonly string[]): string {
 }
 
 /** Finds units that systemd starts at boot and that stop a service by `Conflicts=`. */
-export function checkConflicts(node: NodeFacts): Promise<Judged[]> {
-  return collect(node.services, async service =>
-    collect((await node.unit(service)).conflictedBy, async (other): Promise<Judged[]> => {
-      const { name: unit, unitFileState, conditionAt, conditionResult } = await node.unit(other);
-      // Ignore a conflicting unit that systemd skipped at this boot because of a `Condition…=` line, since it does not
-      // run on this node.
-      if (unitFileState !== 'enabled' || (conditionAt !== 0 && !conditionResult)) return [];
-      const message = `${unit} is enabled, but it conflicts with ${service}. systemd runs only one of them, and the start of one stops the other`;
-      const remedy = `disable it: systemctl disable --now ${shellQuote(unit)}`;
-      return [{ code: 'conflict', severity: 'warning', message, remedy, nextBoot: { is: 'unknown' } }];
-    }),
+export async function checkConflicts(node: NodeFacts): Promise<Outcome> {
+  const parts = await collect(node.services, async service =>
+    Promise.all(
+      (await node.unit(service)).conflictedBy.map(async (other): Promise<Outcome> => {
+        const { name: unit, unitFileState, conditionAt, conditionResult } = await node.unit(other);
+        // Ignore a conflicting unit that systemd skipped at this boot because of a `Condition…=` line, since it does not
+        // run on this node.
+        if (unitFileState !== 'enabled' || (conditionAt !== 0 && !conditionResult)) return passed;
+        const message = `${unit} is enabled, but it conflicts with ${service}. systemd runs only one of them, and the start of one stops the other`;
+        const remedy = mixesRoles([unit, service])
+          ? chooseRole
+          : `disable it: systemctl disable --now ${shellQuote(unit)}`;
+        return cannotKnowEffect({ code: 'conflict', severity: 'warning', message, remedy });
+      }),
+    ),
   );
+  return combine(parts);
 }
 
 /** Reports `nocluster` on the kernel command line, which keeps this node out of the cluster for this boot. */
-export function checkKernelCommandLine(node: NodeFacts): Promise<Judged[]> {
-  return collect(node.services, async (unit): Promise<Judged[]> => {
+export async function checkKernelCommandLine(node: NodeFacts): Promise<Outcome> {
+  const parts = node.services.map(async (unit): Promise<Outcome> => {
     const condition = await unmetKernelCondition(await node.unit(unit), node.files);
     const hold = condition && whyKeptByKernel(condition);
-    if (!hold) return [];
+    if (!hold) return passed;
     // The parameter may have been typed for this boot alone.
-    return [
-      {
-        code: 'nocluster',
-        severity: 'error',
-        message: `${unit} ${hold.fact}`,
-        remedy: hold.remedy,
-        nextBoot: { is: 'unknown' },
-      },
-    ];
+    return cannotKnowEffect({
+      code: 'nocluster',
+      severity: 'error',
+      message: `${unit} ${hold.fact}`,
+      remedy: hold.remedy,
+    });
   });
+  return combine(await Promise.all(parts));
 }

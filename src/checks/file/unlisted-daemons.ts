@@ -4,24 +4,29 @@ import { enabledButUnlisted } from '../../gate/enabled.ts';
 import { shellLine } from '../../lib/shell.ts';
 import { joinNames } from '../../lib/text.ts';
 import type { NodeFacts } from '../node-facts.ts';
-import type { Judged } from '../result.ts';
+import { cannotKnowEffect, passed, type Outcome } from '../outcome.ts';
+
+/** What runs now does not show which role is meant, because the daemon that starts first makes the other fail. */
+export const chooseRole =
+  'a node is either a cluster node or a remote node; ' +
+  `on a cluster node: systemctl disable ${pacemakerRemote}; ` +
+  `on a remote node: systemctl disable ${corosync} ${pacemaker}; ` +
+  'then list only the daemons of that role in `services`, and run: muster install';
 
 /** The next boot is then in doubt, because the other checks look only at the listed services. */
-export async function checkUnlistedDaemons(node: NodeFacts): Promise<Judged[]> {
+export async function checkUnlistedDaemons(node: NodeFacts): Promise<Outcome> {
   const unlisted = await enabledButUnlisted(node.services, node);
-  if (unlisted.length === 0) return [];
+  if (unlisted.length === 0) return passed;
 
   const names = joinNames(unlisted);
   const [is, it] = unlisted.length === 1 ? ['is', 'it'] : ['are', 'them'];
   const message = `${names} ${is} enabled, but \`services\` leaves ${it} out, so muster neither verifies nor stops ${it}`;
   const disable = `if this node must not run ${it}: systemctl disable ${shellLine(unlisted)}`;
   const add = `add ${it} to \`services\`; a unit that the cluster must wait for belongs under \`prerequisites\``;
-  const remedy = mixesRoles([...node.services, ...unlisted])
-    ? `a node is either a cluster node or a remote node; ${disable}`
-    : `${add}; ${disable}`;
-  return [{ code: 'daemon-unlisted', severity: 'error', message, remedy, nextBoot: { is: 'unknown' } }];
+  const remedy = mixesRoles([...node.services, ...unlisted]) ? chooseRole : `${add}; ${disable}`;
+  return cannotKnowEffect({ code: 'daemon-unlisted', severity: 'error', message, remedy });
 }
 
-function mixesRoles(units: readonly string[]): boolean {
+export function mixesRoles(units: readonly string[]): boolean {
   return units.includes(pacemakerRemote) && (units.includes(corosync) || units.includes(pacemaker));
 }

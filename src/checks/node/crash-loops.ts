@@ -10,7 +10,7 @@ import { isInactive, restartIsDue } from '../../systemd/systemd.ts';
 import { unitType } from '../../systemd/unit-name.ts';
 import type { BootNode } from '../boot/boot-node.ts';
 import { collect } from '../node-facts.ts';
-import { alarm, type Judged } from '../result.ts';
+import { cannotKnowEffect, combine, type Outcome } from '../outcome.ts';
 
 type CrashPorts = Pick<Ports, 'systemd' | 'clock'>;
 
@@ -31,9 +31,11 @@ export function findCrashLoops(config: Config, ports: CrashPorts): Promise<Obsta
 }
 
 /** A boot gets past such a service only if one of its starts lasts long enough. */
-export async function checkCrashLoops({ config, ports }: BootNode): Promise<Judged[]> {
+export async function checkCrashLoops({ config, ports }: BootNode): Promise<Outcome> {
   const loops = await findCrashLoops(config, ports);
-  return loops.map(({ message, remedy }) => alarm('crash-loop', message, remedy, { is: 'unknown' }));
+  return combine(
+    loops.map(({ message, remedy }) => cannotKnowEffect({ code: 'crash-loop', severity: 'warning', message, remedy })),
+  );
 }
 
 function requiredServices(config: Config): string[] {

@@ -12,7 +12,8 @@ import type { Finding } from '../../messages/findings.ts';
 import { daemonSettings } from '../../systemd/environment-file.ts';
 import type { UnitFacts } from '../../systemd/systemd.ts';
 import type { NodeFacts } from '../node-facts.ts';
-import { down, type Judged } from '../result.ts';
+import { combine, failed, noAnswer, notApplicable, passed, passedWith, type Outcome } from '../outcome.ts';
+import { down } from '../result.ts';
 
 const addWaitForAll = 'add `wait_for_all: 1` to the quorum section of /etc/corosync/corosync.conf on all nodes';
 
@@ -78,15 +79,15 @@ function lateJoinFindings(config: Config, cib: Cib): Finding[] {
 export async function checkSbd(
   node: NodeFacts,
   msgwaitOf?: (settings: SbdSettings) => Promise<Milliseconds | undefined>,
-): Promise<Judged[]> {
+): Promise<Outcome> {
   const isRemote = node.services.includes(pacemakerRemote);
   const unit = isRemote ? 'sbd_remote.service' : 'sbd.service';
   const sbd = await node.unit(unit);
-  if (!isEnabled(sbd)) return [];
+  if (!isEnabled(sbd)) return notApplicable;
 
   const { file: place = '', values } = await daemonSettings('sbd', node.files);
   const setting = startDelayOf(values);
-  if (setting === 0) return [];
+  if (setting === 0) return passed;
 
   const delay = setting === 'msgwait' ? await msgwaitOf?.(values) : setting;
   const limit = (await node.settings(unit))?.timeoutStartMs ?? Infinity;
@@ -95,13 +96,15 @@ export async function checkSbd(
   if (delay !== undefined && delay >= limit) {
     const message = `${waits}, but systemd stops it after ${formatDuration(limit)} (TimeoutStartSec of ${unit}). pacemaker would never start`;
     const remedy = `set TimeoutStartSec=${Math.ceil((delay * 1.2) / 1000)}s under [Service]: systemctl edit ${unit}; or set a shorter SBD_DELAY_START`;
-    return [{ code: 'timeouts', severity: 'error', message, remedy, nextBoot: down }];
+    return failed({ code: 'timeouts', severity: 'error', message, remedy, nextBoot: down });
   }
 
+  const isUnread = delay === undefined && Number.isFinite(limit);
+  const ofDelay = isUnread ? noAnswer(`${waits}, and no disk of sbd says how long that is`) : passed;
   // The delay of sbd is harmless if the node does not vote meanwhile. That holds on a pacemaker_remote node, and if
   // corosync is ordered after sbd.
-  if (isRemote || sbd.before.includes(corosync) || (await node.order(corosync, 'after')).includes(unit)) return [];
-  return [sbdGap(waits, place, (await node.quorum()).waitForAll)];
+  if (isRemote || sbd.before.includes(corosync) || (await node.order(corosync, 'after')).includes(unit)) return ofDelay;
+  return combine([ofDelay, passedWith(sbdGap(waits, place, (await node.quorum()).waitForAll))]);
 }
 
 /**

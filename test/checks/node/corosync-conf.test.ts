@@ -6,6 +6,7 @@ import {
   checkRequireQuorum,
   checkRingLoopback,
 } from '../../../src/checks/node/corosync-conf.ts';
+import { notApplicable } from '../../../src/checks/outcome.ts';
 import { factsWith } from '../support/looked.ts';
 
 function conf(address: string, quorum = ''): Record<string, string> {
@@ -13,7 +14,9 @@ function conf(address: string, quorum = ''): Record<string, string> {
 }
 
 it('corosync without pacemaker needs no quorum provider', async () => {
-  expect(await checkQuorumProvider(factsWith({ file: 'services: [corosync]', files: conf('n1') }))).toEqual([]);
+  expect(await checkQuorumProvider(factsWith({ file: 'services: [corosync]', files: conf('n1') }))).toEqual(
+    notApplicable,
+  );
 });
 
 it('requireQuorum beside wait_for_all is an error if a failure is to stop the cluster', async () => {
@@ -25,7 +28,7 @@ it('requireQuorum beside wait_for_all is an error if a failure is to stop the cl
 it('a remote node is not blamed for a corosync.conf that it does not use', async () => {
   const files = conf('127.0.0.1', 'device {\nmodel: net\n}\n');
   const facts = factsWith({ file: 'services: [pacemaker_remote]', files });
-  expect([await checkQuorumDevice(facts), await checkRingLoopback(facts)]).toEqual([[], []]);
+  expect([await checkQuorumDevice(facts), await checkRingLoopback(facts)]).toEqual([notApplicable, notApplicable]);
 });
 
 it.each([
@@ -34,10 +37,18 @@ it.each([
   ['fd00::1', 0],
   ['localhost-ring', 0],
 ])('the ring address %s gives %d warnings of a loopback', async (address, count) => {
-  expect(await checkRingLoopback(factsWith({ files: conf(address) }))).toHaveLength(count);
+  expect((await checkRingLoopback(factsWith({ files: conf(address) }))).results).toHaveLength(count);
 });
 
 it('the only node of a cluster may have a loopback address in /etc/hosts', async () => {
   const files = { ...conf('n1'), '/etc/hosts': '127.0.1.1 n1\n' };
-  expect(await checkRingLoopback(factsWith({ files }))).toEqual([]);
+  expect(await checkRingLoopback(factsWith({ files }))).toEqual(notApplicable);
+});
+
+it('two_node beside a quorum device keeps the node down', async () => {
+  const files = conf('n1', 'two_node: 1\ndevice {\nmodel: net\n}\n');
+  expect(await checkQuorumDevice(factsWith({ files }))).toMatchObject({
+    status: 'failed',
+    results: [{ nextBoot: { is: 'stays-down' } }],
+  });
 });

@@ -80,14 +80,24 @@ describe('the start delay of sbd', () => {
 
   it('that uses up the time limit of its unit needs a limit that is a fifth longer', async () => {
     const units = { 'sbd.service': { service: plainService({ timeoutStartMs: 90_000 }) } };
-    expect(await checkSbd(factsWith({ units, files: delayed('90') }))).toMatchObject([
+    expect((await checkSbd(factsWith({ units, files: delayed('90') }))).results).toMatchObject([
       { severity: 'error', remedy: expect.stringMatching(/^set TimeoutStartSec=108s .* edit sbd\.service/) as string },
     ]);
   });
 
+  it.each([
+    [89_000, 'passed'],
+    [90_000, 'failed'],
+    [undefined, 'cannot-know'],
+  ])('with a msgwait of %s: %s', async (msgwait, status) => {
+    const units = { 'sbd.service': { service: plainService({ timeoutStartMs: 90_000 }) } };
+    const facts = factsWith({ units, files: delayed('yes\nSBD_DEVICE=/dev/sdx') });
+    expect((await checkSbd(facts, () => Promise.resolve(msgwait))).status).toBe(status);
+  });
+
   it('is reported at boot without a look at the disk', async () => {
     const content = { '/etc/default/sbd': 'SBD_DEVICE=/dev/sdx\nSBD_DELAY_START=yes\n' };
-    expect(await checkSbd(factsWith({ files: content }))).toMatchObject([
+    expect((await checkSbd(factsWith({ files: content }))).results).toMatchObject([
       { code: 'gap', message: expect.stringContaining('for the msgwait of its disk') as string },
     ]);
   });
@@ -105,6 +115,6 @@ describe('the start delay of sbd', () => {
       { file: 'services: [pacemaker_remote]', units: { 'sbd_remote.service': { unitFileState: 'enabled' } } },
     ],
   ])('is harmless if %s', async (_, changes) => {
-    expect(await checkSbd(factsWith({ ...changes, files: delayed('30') }))).toEqual([]);
+    expect((await checkSbd(factsWith({ ...changes, files: delayed('30') }))).results).toEqual([]);
   });
 });
