@@ -5,7 +5,7 @@ import { renderCluster } from '../status/cluster-table.ts';
 import { renderStatusMetrics, statusDocument } from '../status/for-programs.ts';
 import { checkLine, healthOf } from '../status/health.ts';
 import { inspectCluster } from '../status/inspect-cluster.ts';
-import { inspectNode, patienceOfMonitoring, patienceOfPeople } from '../status/inspect.ts';
+import { inspectNode } from '../status/inspect.ts';
 import { renderStatus } from '../status/text.ts';
 import { misplaced, type Call } from './context.ts';
 import { watchStatus } from './watch-status.ts';
@@ -42,8 +42,7 @@ function expectCompatibleOptions(call: StatusCall): void {
 
 async function showNode(call: StatusCall, signal: AbortSignal): Promise<number> {
   const { check, format } = call.options;
-  const patience = isForMonitoring(call) ? patienceOfMonitoring : patienceOfPeople;
-  const view = await inspectNode(call, signal, { patience, isBrief: isForMonitoring(call) && format !== 'json' });
+  const view = await inspectNode(call, signal, { isBrief: isForMonitoring(call) && format !== 'json' });
 
   const text = check ? () => checkLine(healthOf(view)) : renderStatus;
   call.print(view, { text, json: statusDocument, prometheus: renderStatusMetrics });

@@ -6,7 +6,7 @@ import { exitStatus } from '../messages/exit-status.ts';
 import type { NextBoot } from '../outlook/next-boot.ts';
 import { openScreen } from '../report/live/screen.ts';
 import { statusDocument, withoutTime } from '../status/for-programs.ts';
-import { inspectNode, patienceOfPeople } from '../status/inspect.ts';
+import { inspectNode } from '../status/inspect.ts';
 import { statePath } from '../status/live-run.ts';
 import { renderStatus } from '../status/text.ts';
 import type { StatusView } from '../status/view.ts';
@@ -44,7 +44,7 @@ export async function watchStatus(call: Call, signal: AbortSignal): Promise<numb
     let notices = '';
     const noting = new Call(withConsole(call, { err: text => (notices += text) }), call.options);
     const known = forecast && clock.now() - forecast.at < forecastLasts ? forecast.nextBoot : undefined;
-    const view = await inspectNode(noting, signal, { patience: patienceOfPeople }, known);
+    const view = await inspectNode(noting, signal, {}, known);
     if (known === undefined) forecast = { at: clock.now(), nextBoot: view.nextBoot };
 
     signal.throwIfAborted();

@@ -5,6 +5,7 @@ import { forThisNode } from '../cluster/remedies.ts';
 import { clusterDaemons, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { readLastValid } from '../config/last-valid.ts';
 import { askLosses, type Loss, type Losses } from '../checks/cluster/resources/losses.ts';
+import { cannotTell } from '../checks/verdict.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { clauses, joinNames, listing, mostNamed, shortList } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
@@ -16,7 +17,7 @@ import { isUp } from '../systemd/systemd.ts';
 import type { Operator } from './operator.ts';
 
 export interface StopTerms {
-  /** True if a lost resource, a node that would not come back, and any doubt about the resources forbid the stop. */
+  /** True if a lost resource, a node that would not come back, and a check without an answer forbid the stop. */
   readonly strict: boolean;
   /** The resources, groups and clones that may stop with this node. */
   readonly mayStop: readonly string[];
@@ -42,8 +43,8 @@ export async function assessStop(
   ports: Ports,
   signal: AbortSignal,
 ): Promise<Assessment> {
-  const nextBoot = running.length > 0 || strict ? await forecast(caller, ports, signal) : undefined;
-  const objections = strict ? staysAway(nextBoot) : [];
+  const nextBoot = running.length > 0 || strict ? await forecast(caller, strict, ports, signal) : undefined;
+  const objections = strict ? [...staysAway(nextBoot), ...unfinishedChecks(nextBoot)] : [];
   if (running.length === 0 || caller.bus === 'user') return { objections, nextBoot, losses: [] };
 
   const stopsResources = await reachesPacemaker(running, ports);
@@ -133,7 +134,20 @@ function staysAway(nextBoot: NextBoot | undefined): Objection[] {
   ];
 }
 
-async function forecast(caller: Operator, ports: Ports, signal: AbortSignal): Promise<NextBoot | undefined> {
+function unfinishedChecks(nextBoot: NextBoot | undefined): Objection[] {
+  if (nextBoot?.unfinished === undefined) return [];
+  const message = clauses('a check of the next boot did not finish', shortList(nextBoot.unfinished, mostNamed, '; '));
+  return [{ code: 'unseen', message, remedy: 'try again; if that does not help, see: muster plan' }];
+}
+
+/** A plain stop may be urgent, so it takes the answers that monitoring has. */
+async function forecast(
+  caller: Operator,
+  strict: boolean,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<NextBoot | undefined> {
   const config = (await load(caller)).config ?? (caller.usesBootFile ? await readLastValid(ports.files) : undefined);
-  return config && askNextBoot(caller, config, { ports, signal, isThorough: false });
+  if (config) return askNextBoot(caller, config, { ports, signal, isThorough: strict });
+  return strict ? cannotTell('muster has no valid prerequisites file') : undefined;
 }

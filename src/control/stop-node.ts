@@ -99,7 +99,7 @@ export async function stopNode(
 /** Says what the stop would do, and asks if need be. Returns the objections if nothing may be stopped. */
 async function refusalOf(
   caller: Operator,
-  { force, dryRun, mayStop }: StopRequest,
+  { force, dryRun, mayStop, strict }: StopRequest,
   { objections, nextBoot, losses = [], doubt }: Assessment,
   checkAgain: () => Promise<readonly Objection[]>,
 ): Promise<readonly Objection[] | undefined> {
@@ -112,7 +112,7 @@ async function refusalOf(
   // those from their last command.
   if (objections.length > 0 && !force) return refuse(caller, objections);
   if (objections.length > 0) printObjections(caller, labelled('harm-overridden'), objections);
-  if (nextBoot) warnOfNextBoot(caller, nextBoot);
+  if (nextBoot) warnOfNextBoot(caller, nextBoot, strict);
 
   const { confirm } = caller.console;
   if (unwanted.length === 0 || force || dryRun || confirm === undefined) return undefined;
@@ -217,7 +217,8 @@ function reportResults(caller: Operator, services: readonly StoppedService[]): D
  * Warns if the node would not start after a reboot, because a reboot often follows `muster down`. The stop continues,
  * because it may be urgent.
  */
-function warnOfNextBoot(caller: Operator, nextBoot: NextBoot): void {
+function warnOfNextBoot(caller: Operator, nextBoot: NextBoot, strict: boolean): void {
+  if (strict && nextBoot.outcome === 'unknown') caller.console.err(renderNextBoot(nextBoot, caller.errStyle));
   if (nextBoot.outcome === 'disabled') caller.say(`after a reboot ${nextBoot.summary}; see: muster plan`);
   if (!isAlarming(nextBoot)) return;
   caller.notice('would-not-return');

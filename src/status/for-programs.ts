@@ -10,7 +10,7 @@ import { attentionOf, type Attention } from '../report/phrases/outcome.ts';
 import type { FailedUnit } from './failed-units.ts';
 import { firstWordOf, headlineOf } from './headline.ts';
 import { healthOf, type Level } from './health.ts';
-import { needsReboot, type LiveDaemon, type StatusView } from './view.ts';
+import { needsReboot, type LiveDaemon, type StatusView, type Unchecked } from './view.ts';
 import type { WaitingUnit } from './waiting-units.ts';
 
 /** The output of `muster status --format json`. Other programs parse it, so its keys must stay compatible. */
@@ -24,6 +24,8 @@ export interface StatusDocument {
   /** The Nagios level that `muster status --check` reports: OK, WARNING, CRITICAL or UNKNOWN. */
   readonly health: Level;
   readonly obstacles: StatusView['obstacles'];
+  /** The checks of the running node that did not finish. */
+  readonly unchecked: readonly Unchecked[];
   /** The kernel's id of the current boot. The report in `run` may belong to an earlier boot. */
   readonly bootId: string;
   readonly run: Report | null;
@@ -47,7 +49,7 @@ export interface StatusDocument {
 
 export function statusDocument(view: StatusView): StatusDocument {
   const { report: run = null, running, obstacles, daemons, bootId, cluster = null, nextBoot = null } = view;
-  const { waiting = [] } = view;
+  const { waiting = [], unchecked = [] } = view;
   const inProgress = running !== undefined;
   const head = headlineOf(view);
   const { message, reason, remedy } = head;
@@ -61,6 +63,7 @@ export function statusDocument(view: StatusView): StatusDocument {
     schema: 'muster.status/1',
     ...summary,
     obstacles,
+    unchecked,
     bootId,
     run,
     daemons,

@@ -86,9 +86,16 @@ function describe(view: StatusView, head: Headline, level: Level): string {
     file.is === 'invalid' && `the file has ${file.problem}`,
     isAlarming(nextBoot) && `after a reboot ${nextBoot.summary}; see: muster plan`,
     level === 'OK' && describeCluster(cluster),
+    level === 'OK' && describeUnchecked(view),
     ...evidenceOf(view),
   );
   return parts.join('; ');
+}
+
+function describeUnchecked({ unchecked = [], nextBoot }: StatusView): string {
+  const isBootOpen = nextBoot?.outcome === 'unknown' || nextBoot?.unfinished !== undefined;
+  const subjects = present(...unchecked.map(({ subject }) => subject), isBootOpen && 'part of the next boot');
+  return prefixed('not checked: ', subjects.join(', '));
 }
 
 function evidenceOf(view: StatusView): string[] {

@@ -2,11 +2,13 @@
 import { bootUnit as bootUnitName, fallbackNote, fallbackUnit } from '../gate/units.ts';
 import { abandonedLockspace } from '../cluster/dlm.ts';
 import { askLastWords } from '../cluster/logs.ts';
-import { corosync, pacemaker } from '../cluster/units.ts';
+import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { surroundings } from '../config/load-config.ts';
+import { chooseRole } from '../checks/file/unlisted-daemons.ts';
 import { findCrashLoops } from '../checks/node/crash-loops.ts';
 import { examineRunningNode } from '../checks/run.ts';
+import { standingObstacles } from '../checks/standing-alarms.ts';
 import { enabledButUnlisted } from '../gate/enabled.ts';
 import { logError } from '../lib/debug-log.ts';
 import { formatDuration } from '../lib/duration.ts';
@@ -23,7 +25,8 @@ import type { BootFailure, BootUnit, LiveDaemon, StatusView } from './view.ts';
 export type UnitsView = Pick<
   StatusView,
   'daemons' | 'finished' | 'cluster' | 'bootUnit' | 'obstacles' | 'choices' | 'failCounts' | 'dc'
->;
+> &
+  Required<Pick<StatusView, 'unchecked'>>;
 
 interface DaemonCheck {
   readonly daemon: LiveDaemon;
@@ -40,9 +43,9 @@ export async function inspectUnits(config: Config | undefined, inspection: Inspe
   const listed = config?.services.map(({ unit }) => unit) ?? (await installedDaemons(ports));
   const isWhole = isUser || [corosync, pacemaker].every(one => listed.includes(one));
   const units = isWhole ? listed : [...listed, ...(await enabledButUnlisted(listed, ports.systemd))];
-  const [bootUnit, fallback, lockspace, crashLoops, ...checks] = await Promise.all([
+  const [bootUnit, ofFailedUnits, lockspace, crashLoops, ...checks] = await Promise.all([
     isUser ? undefined : inspectBootUnit(ports),
-    isUser ? [] : inspectFallback(ports),
+    isUser ? [] : inspectFailedUnits(units, ports),
     isUser ? undefined : abandonedLockspace(ports.files),
     config ? findCrashLoops(config, ports) : [],
     ...units.map(unit => inspectDaemon(unit, config, inspection)),
@@ -52,19 +55,25 @@ export async function inspectUnits(config: Config | undefined, inspection: Inspe
   // again.
   const answering = checks.filter(mayBeAsked).map(({ daemon }) => daemon.unit);
   const { view, node } = checks.find(one => one.answer?.view)?.answer ?? {};
-  const { obstacles, ...resources } = await examineRunningNode(
-    { units: answering, view, node, quotesLogs: true },
-    ports,
-    signal,
-  );
+  const {
+    obstacles,
+    byCheck,
+    failures = [],
+    ...resources
+  } = await examineRunningNode({ units: answering, view, node, quotesLogs: true }, ports, signal);
+  // The checks leave out a daemon that does not answer, so they have cleared nothing then.
+  const isAnySilent = checks.some(isSilentDaemon);
+  const standing =
+    caller.isPrivileged && !isUser && !isAnySilent ? await standingObstacles('cluster', byCheck, ports.files) : [];
 
   return {
     ...resources,
+    unchecked: failures.map(({ subject, failure = '' }) => ({ subject, reason: failure })),
     bootUnit,
     daemons: checks.map(({ daemon }) => daemon),
     finished: checks.filter(({ isFinished }) => isFinished).map(({ daemon }) => daemon.unit),
     cluster: mergeClusterFacts(checks),
-    obstacles: lockspace ? [lockspace] : [...obstacles, ...crashLoops, ...fallback],
+    obstacles: lockspace ? [lockspace] : [...obstacles, ...standing, ...crashLoops, ...ofFailedUnits],
   };
 }
 
@@ -86,6 +95,11 @@ function mayBeAsked({ daemon, cluster }: DaemonCheck): boolean {
   return daemon.ready ?? (daemon.active === 'active' && !daemon.detail);
 }
 
+function isSilentDaemon(check: DaemonCheck): boolean {
+  const { unit, active } = check.daemon;
+  return [corosync, pacemaker, pacemakerRemote].includes(unit) && active === 'active' && !mayBeAsked(check);
+}
+
 /**
  * Merges what the daemons report about the cluster, such as quorum, the DC and standby. Each daemon knows only some of
  * these facts.
@@ -99,13 +113,28 @@ function mergeClusterFacts(checks: readonly DaemonCheck[]): StatusView['cluster'
   return { quorate, waitForAll, dc, standby, maintenance };
 }
 
+async function inspectFailedUnits(shown: readonly string[], ports: Ports): Promise<Obstacle[]> {
+  const [fallback, remote] = await ports.systemd.list([fallbackUnit, pacemakerRemote]);
+  const hasRemoteFailed = remote?.activeState === 'failed' && !shown.includes(pacemakerRemote);
+  return [
+    ...(fallback?.activeState === 'failed' ? await inspectFallback(ports) : []),
+    ...(hasRemoteFailed ? await inspectSecondRole(ports) : []),
+  ];
+}
+
+/** A remote node that boots into its former cluster looks sound, although its real cluster has lost it. */
+async function inspectSecondRole({ systemd }: Ports): Promise<Obstacle[]> {
+  if ((await systemd.unit(pacemakerRemote)).unitFileState !== 'enabled') return [];
+  const effect = `${pacemakerRemote} has failed`;
+  const message = `${pacemakerRemote} is enabled, but cannot run beside ${pacemaker}`;
+  return [{ code: 'conflict', severity: 'warning', effect, blocks: false, message, remedy: chooseRole }];
+}
+
 /**
- * Returns a warning if muster-fallback.service had to start the cluster in place of muster. That unit then stays failed
+ * Returns the warning that muster-fallback.service had to start the cluster in place of muster. That unit then stays failed
  * until the next start of muster.service.
  */
-async function inspectFallback({ systemd, files }: Ports): Promise<Obstacle[]> {
-  const [state] = await systemd.list([fallbackUnit]);
-  if (state?.activeState !== 'failed') return [];
+async function inspectFallback({ files }: Ports): Promise<Obstacle[]> {
   const noted = await readFallbackNote(files);
   return noted.length > 0 ? noted : fellBack(`${fallbackUnit} has failed`);
 }

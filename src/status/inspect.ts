@@ -27,13 +27,8 @@ import { diagnoseLaterFailure, recheck } from './recheck.ts';
 import type { FileView, StatusView } from './view.ts';
 import { inspectWaitingUnits, nothingWaits, warnOfLeftDown } from './waiting-units.ts';
 
-/** How long `muster status` waits for a daemon's answer. It is short, because a person is waiting. */
-export const patienceOfPeople: Milliseconds = 2000;
-/**
- * How long `muster status` waits for a daemon's answer when monitoring calls it. It is longer, so that a busy node
- * raises no alarm.
- */
-export const patienceOfMonitoring: Milliseconds = 5000;
+/** How long `muster status` waits for a daemon's answer. A busy daemon must not count as one that hangs. */
+const patience: Milliseconds = 5000;
 
 /**
  * Gathers the node's status once, and reports on stderr what it cannot see. Pass `forecast` to reuse a recent
@@ -42,7 +37,7 @@ export const patienceOfMonitoring: Milliseconds = 5000;
 export async function inspectNode(
   caller: Observer,
   signal: AbortSignal,
-  manner: Pick<Inspection, 'patience' | 'isBrief'>,
+  manner: Pick<Inspection, 'isBrief'>,
   forecast?: NextBoot,
 ): Promise<StatusView> {
   const { host, bootId } = caller.system.identity();
@@ -62,7 +57,7 @@ export async function inspectNode(
   const stored = { host, bootId, file: await fileViewOf(caller, loaded), optional, crashes, commands, ...lastRun };
 
   const asking = caller.withPortsToLook(async ports => {
-    const inspection = { caller, ports, signal, ...manner };
+    const inspection = { caller, ports, signal, patience, ...manner };
     const [units, rechecks, nextBoot, { waiting, stopped, leftDown }] = await Promise.all([
       inspectUnits(config, inspection).then(seen => withNeeds(seen, loaded, inspection)),
       ended && config ? recheck(ended, config, inspection) : [],
@@ -93,8 +88,11 @@ async function withNeeds(
   inspection: Inspection,
 ): Promise<UnitsView> {
   const { isPrivileged, bus } = inspection.caller;
-  if (!config || !source || units.dc === undefined || !isPrivileged || bus === 'user') return units;
-  return { ...units, obstacles: await inspectNeeds({ config, source, obstacles: units.obstacles }, inspection) };
+  // A check that did not finish names no DC either.
+  const mayHaveJoined = units.dc !== undefined || units.unchecked.length > 0;
+  if (!config || !source || !mayHaveJoined || !isPrivileged || bus === 'user') return units;
+  const { obstacles, unchecked = [] } = await inspectNeeds({ config, source, obstacles: units.obstacles }, inspection);
+  return { ...units, obstacles, unchecked: [...units.unchecked, ...unchecked] };
 }
 
 /** Adds what helps to understand a problem. A node that is OK is spared these questions. */

@@ -1,7 +1,7 @@
 import type { Config } from '../config/config.ts';
 import { createRejoinGuard } from '../engine/guard.ts';
 import type { BootQuestion } from '../checks/boot/boot-node.ts';
-import { forecast, type Forecast } from '../checks/forecast.ts';
+import { forecast, type Forecast, type ForecastQuestion } from '../checks/forecast.ts';
 import { look } from '../checks/node-facts.ts';
 import { findingsByHand } from '../checks/run.ts';
 import { cannotTell } from '../checks/verdict.ts';
@@ -36,10 +36,10 @@ export async function checkEverything(
   return { findings, nextBoot: await askNextBoot(caller, config, how) };
 }
 
-function questionOf(caller: Observer, config: Config, how: How): BootQuestion {
+function questionOf(caller: Observer, config: Config, how: How): ForecastQuestion {
   // Use a made-up boot id, so that the prediction ignores a `muster release --once`, which is valid only in the current
   // boot.
   const guard = createRejoinGuard({ ...caller.host, bootId: 'the next one', rejoin: config.rejoin });
   const lastBootRun = () => readLastBootRun({ ...caller.history, notice: () => undefined });
-  return { ...how, config, guard, lastBootRun };
+  return { ...how, config, guard, lastBootRun, isOtherFile: !caller.usesBootFile };
 }

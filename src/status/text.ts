@@ -51,6 +51,7 @@ export function renderStatus(view: StatusView, style: Style): string {
     page.remedy('  to do:   ', 'muster check');
   }
 
+  addUnchecked(page, view);
   addChoices(page, view);
   addEvidence(page, view);
   addWayToStop(page, view);
@@ -114,6 +115,10 @@ function stateOf(report: Report): RunState {
     const observation = { status: seen, reason: detail };
     return { ...now, prerequisites: now.prerequisites.with(name, { ...row, observation }) };
   }, state);
+}
+
+function addUnchecked(page: Page, { unchecked = [] }: StatusView): void {
+  for (const { subject, reason } of unchecked) page.say('  not checked: ', `${subject} (${reason})`);
 }
 
 function addChoices(page: Page, { choices = [], isStoppedOnPurpose }: StatusView): void {

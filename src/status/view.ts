@@ -38,6 +38,8 @@ export interface StatusView {
   /** The services that muster.yaml marks as not required. */
   readonly optional: readonly string[];
   readonly obstacles: readonly Obstacle[];
+  /** The checks of the running node that did not finish. */
+  readonly unchecked?: readonly Unchecked[];
   /** What an administrator has chosen to stop or keep away. */
   readonly choices?: readonly Choice[];
   /** The evidence beside a problem. Both are empty on a node that is OK. */
@@ -62,6 +64,11 @@ export interface StatusView {
   readonly isDisabled?: boolean;
   /** The results of checking again the prerequisites that this boot's last run missed, or the cause of its failure. */
   readonly rechecks: readonly Recheck[];
+}
+
+export interface Unchecked {
+  readonly subject: string;
+  readonly reason: string;
 }
 
 export interface Recheck {

@@ -1,5 +1,5 @@
 /** What `muster status` learns from systemd, the daemons and the kernel. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import type { StatusDocument } from '../../src/status/for-programs.ts';
 import { node, oneFile, type CliNode } from '../cli/support/node.ts';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
@@ -129,5 +129,45 @@ describe('the full disk of pacemaker', () => {
     await one.run(verb);
     one.world.host.files.setSpace('/var/lib/pacemaker', { free: 0, size: 2 ** 31, hasInodes: true });
     expect((await statusOf(one)).obstacles.map(({ code }) => code)).toEqual(codes);
+  });
+});
+
+test.each([
+  ['enabled', 'failed', ['conflict']],
+  ['disabled', 'failed', []],
+  ['enabled', 'inactive', []],
+] as const)('beside pacemaker, a pacemaker_remote that is %s and %s', async (unitFileState, initially, codes) => {
+  const former = node({ units: [{ name: 'pacemaker_remote.service', unitFileState, initially }] });
+  await former.run('up');
+  expect((await statusOf(former)).obstacles.map(({ code }) => code)).toEqual(codes);
+});
+
+describe('a check of the running node that does not finish', () => {
+  const hang = (): Promise<never> => new Promise(() => undefined);
+
+  test('is no alarm, and every output names it', async () => {
+    const busy = node();
+    await busy.run('up');
+    const { files } = busy.system.host;
+    const read = files.read.bind(files);
+    vi.spyOn(files, 'read').mockImplementation((path, ...rest) =>
+      path === '/run/muster/needs' ? hang() : read(path, ...rest),
+    );
+    expect((await busy.run('status', '--check')).out).toMatch(/^MUSTER OK .*; not checked: what the resources need\n/);
+    expect((await busy.run('status')).out).toContain('not checked: what the resources need (no answer within 8s)');
+    expect((await statusOf(busy)).unchecked).toHaveLength(1);
+  });
+
+  test('leaves its obstacle until it has finished', async () => {
+    const busy = node();
+    await busy.run('up');
+    const space = vi
+      .spyOn(busy.system.host.files, 'space')
+      .mockResolvedValue({ free: 0, size: 2 ** 30, hasInodes: true });
+    await statusOf(busy);
+    space.mockImplementation(hang);
+    expect((await statusOf(busy)).obstacles).toMatchObject([{ code: 'disk-full' }]);
+    space.mockRestore();
+    expect((await statusOf(busy)).obstacles).toEqual([]);
   });
 });

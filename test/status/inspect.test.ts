@@ -123,14 +123,14 @@ describe('a node that has never had a run', () => {
 });
 
 describe('when what is so now is not what the run found', () => {
-  test('a daemon that hangs is the headline within 3 s, with what to do', async () => {
+  test('a daemon that hangs is the headline within 6 s, with what to do', async () => {
     const one = node();
     await one.run('up');
     one.world.cluster.hangs = true;
     const before = one.world.host.clock.now();
     const { out } = await one.run('status');
-    expect(one.world.host.clock.now() - before).toBeLessThanOrEqual(3000);
-    expect(out).toMatch(/^NOT WORKING on n1: (?:corosync|pacemaker): no answer within 2s: /);
+    expect(one.world.host.clock.now() - before).toBeLessThanOrEqual(6000);
+    expect(out).toMatch(/^NOT WORKING on n1: (?:corosync|pacemaker): no answer within 5s: /);
     expect(out.replaceAll(/\s+/g, ' ')).toMatch(
       /to do: - wait for it.*: muster up - if it hangs: muster up --recover (?:cluster: quorate )?last start: ready, /,
     );

@@ -69,3 +69,36 @@ test('without root, plan says that it cannot tell', async () => {
   const { out } = await node({ units: installed, system: { userId: 1000 } }).run('plan');
   expect(out).toMatch(/^After a reboot this node may start, but muster cannot tell\n {2}unknown: only root/);
 });
+
+describe('with a command that has become slow', () => {
+  async function slowNode(answer: { readonly takes: number; readonly exitCode?: number }): Promise<CliNode> {
+    const slow = node({
+      units: installed,
+      file: 'version: 1\nprerequisites: { it: { command: [probe], tryTimeout: 1h } }',
+    });
+    slow.world.host.commands.answer(['probe'], {});
+    await slow.run('up');
+    slow.world.host.commands.answer(['probe'], answer);
+    return slow;
+  }
+
+  test.each([
+    [{ takes: 20_000, exitCode: 1 }, 1, /no-return/],
+    [{ takes: Infinity }, 1, /did not finish; it: no answer within 30s/],
+    [{ takes: 20_000 }, 0, /muster cannot tell\n {2}unknown: /],
+  ])('%j is OK for the check, which says so, and down --strict exits with %i', async (answer, code, words) => {
+    const slow = await slowNode(answer);
+    expect((await slow.run('status', '--check')).out).toMatch(/^MUSTER OK .*; not checked: part of the next boot\n/);
+    expect(await slow.run('down', '--strict', '--dry-run')).toMatchObject({ code, err: expect.stringMatching(words) });
+    expect((await slow.run('down')).code).toBe(0);
+  });
+
+  test.each([
+    [[], 1],
+    [['--config', '/etc/muster/muster.yaml'], 0],
+  ])('after plan %j has found a fault, the check exits with %i', async (options, code) => {
+    const slow = await slowNode({ takes: 20_000, exitCode: 1 });
+    await slow.run('plan', ...options);
+    expect((await slow.run('status', '--check')).code).toBe(code);
+  });
+});

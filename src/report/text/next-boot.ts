@@ -23,7 +23,7 @@ export function addBriefly(page: Page, nextBoot: NextBoot): void {
 }
 
 export function addNextBoot(page: Page, nextBoot: NextBoot): void {
-  const { summary, reasons, unknown } = nextBoot;
+  const { summary, reasons, unknown, limits = [] } = nextBoot;
   page.say('After a reboot ', summary, 'After a reboot', toneOfNextBoot(nextBoot));
   // Even a node that would start after a reboot can have listed problems, which would keep it down after `muster
   // install`. They get the label "beware" instead of "why".
@@ -35,6 +35,8 @@ export function addNextBoot(page: Page, nextBoot: NextBoot): void {
   if (unknown.length > 0) page.say('  unknown: ', shortList(unknown, 3, '; '));
   if (nextBoot.outcome === 'starts')
     page.say('  note:    ', 'muster does not check hardware, kernel, and the settings of your own services');
+  if (nextBoot.outcome === 'starts' && limits.length > 0)
+    page.say('  note:    ', `on this node it cannot check ${shortList(limits, 3, '; ')}`);
 }
 
 function toneOfNextBoot(nextBoot: NextBoot): Tone {
@@ -45,5 +47,5 @@ function toneOfNextBoot(nextBoot: NextBoot): Tone {
 /** `muster install` exits with 0 even if the node would stay down, so its last lines must leave no doubt. */
 export function warningAfterInstall(nextBoot: NextBoot): string {
   if (!isAlarming(nextBoot)) return '';
-  return 'WARNING: muster is installed, but the next boot would NOT start the cluster.\nFix the above before you reboot; to check: muster plan --strict\n';
+  return 'WARNING: muster is installed, but the next boot would NOT go well.\nFix the above before you reboot; to check: muster plan --strict\n';
 }

@@ -3,28 +3,43 @@ import { findNeeds } from '../../checks/cluster/needs/find-needs.ts';
 import { isMissing, lateUntil, type Need } from '../../checks/cluster/needs/need.ts';
 import { askScene } from '../../checks/cluster/resources/ask-scene.ts';
 import { look } from '../../checks/node-facts.ts';
+import { standingObstacles } from '../../checks/standing-alarms.ts';
 import { askFailedStarts, type FailedStart } from '../../cluster/failed-starts.ts';
 import { pacemaker } from '../../cluster/units.ts';
 import { awaitedUnits } from '../../config/prerequisite-units.ts';
-import type { Milliseconds } from '../../lib/duration.ts';
+import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { messageOf } from '../../lib/text.ts';
 import type { Obstacle } from '../../messages/findings.ts';
 import { wallTimeOf } from '../../outlook/changes.ts';
 import { inTime, type Inspection } from '../inspection.ts';
+import type { StatusView } from '../view.ts';
 import { isStillSound, readInputs, rememberSound } from './cache.ts';
 import { explainNeeds, type NeedsQuestion } from './obstacles.ts';
 
 /** This is longer than a name server may take to fail. */
 const patience: Milliseconds = 8000;
 
+const subject = 'what the resources need';
+
+type NeedsView = Pick<StatusView, 'obstacles' | 'unchecked'>;
+
 /** Returns all obstacles of the node. It rejects only on abort. */
-export async function inspectNeeds(question: NeedsQuestion, inspection: Inspection): Promise<readonly Obstacle[]> {
+export async function inspectNeeds(question: NeedsQuestion, inspection: Inspection): Promise<NeedsView> {
+  const view = await findInTime(question, inspection);
+  const obstacles = view.obstacles.filter(({ code }) => code === 'dependency-missing' || code === 'dependency-late');
+  const found = { subject, obstacles, isFinished: view.unchecked === undefined };
+  const standing = await standingObstacles('needs', [found], inspection.ports.files);
+  return { ...view, obstacles: [...view.obstacles, ...standing] };
+}
+
+async function findInTime(question: NeedsQuestion, inspection: Inspection): Promise<NeedsView> {
   try {
-    const found = await inTime({ ...inspection, patience }, bounded => findObstacles(question, bounded));
-    return found ?? unchecked('the check took too long', question);
+    const obstacles = await inTime({ ...inspection, patience }, bounded => findObstacles(question, bounded));
+    if (obstacles === undefined) throw new Error(`no answer within ${formatDuration(patience)}`);
+    return { obstacles };
   } catch (error) {
     inspection.signal.throwIfAborted();
-    return unchecked(messageOf(error), question);
+    return { obstacles: question.obstacles, unchecked: [{ subject, reason: messageOf(error) }] };
   }
 }
 
@@ -75,20 +90,4 @@ async function askJournal(
   const arrivals = needs.flatMap(need => lateUntil(need, startedAt) ?? []).filter(Number.isFinite);
   if (arrivals.length === 0) return [];
   return askFailedStarts(wallTimeOf(Math.max(...arrivals), ports.clock), ports, signal);
-}
-
-/** Keeps the node from being called OK. Another obstacle does that already, and is likely the cause. */
-function unchecked(message: string, { obstacles }: NeedsQuestion): readonly Obstacle[] {
-  if (obstacles.length > 0) return obstacles;
-  const effect = 'muster could not check what the resources need';
-  return [
-    {
-      code: 'not-visible',
-      severity: 'warning',
-      effect,
-      blocks: false,
-      message,
-      remedy: 'see for yourself: systemctl --failed',
-    },
-  ];
 }

@@ -29,5 +29,5 @@ test.each([
   ['starts', false],
 ] as const)('an installation on a node that %s ends with a warning: %s', (outcome, isWarned) => {
   const warning = warningAfterInstall({ outcome, summary: 'this node', reasons: [reason], unknown: [] });
-  expect(warning.includes('would NOT start the cluster')).toBe(isWarned);
+  expect(warning.includes('would NOT go well')).toBe(isWarned);
 });

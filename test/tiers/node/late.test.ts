@@ -100,7 +100,7 @@ describe('a boot whose deadline passes', () => {
     await node.systemctl('kill', '-s', 'STOP', 'corosync');
     const { stdout } = await node.muster(['status']);
     await node.systemctl('kill', '-s', 'CONT', 'corosync');
-    expect(stdout).toMatch(/^NOT WORKING on n1: corosync: no answer within 2s/);
+    expect(stdout).toMatch(/^NOT WORKING on n1: corosync: no answer within 5s/);
     expect(stdout).toMatch(/^ {2}to do: {3}[^]*muster up.*\n {2}(cluster: .*\n {2})?last start: ready, /m);
   });
 

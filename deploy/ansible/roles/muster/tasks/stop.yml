@@ -18,7 +18,7 @@
   vars:
     muster_homeless: "{{ lookup('ansible.builtin.template', 'homeless.j2') | default('', true) | trim }}"
 
-# A replica may need some time after its boot until it may be promoted, so a refusal is not final at once.
+# A replica may need some time after its boot until it may be promoted, and a check may time out, so a refusal is not final at once.
 - name: Stop the cluster on this node, if the others take over
   ansible.builtin.command:
     argv: "{{ [muster_command, 'down', '--strict', '--format=json'] + muster_stoppable | map('regex_replace', '^', '--may-stop=') | list }}"
@@ -45,10 +45,12 @@
       delegate_to: '{{ muster_asked }}'
       register: muster_taken
       changed_when: false
-      # Some agents need a few monitor operations to choose the next primary.
+      # Some agents need a few monitor operations to choose the next primary, and a busy node may not finish its checks.
       delay: 5
       retries: 7
-      until: "muster_dropped == '' or 'resource-not-promoted' not in muster_taken.stdout or muster_taken.attempts >= 7"
+      until: >-
+        muster_dropped == '' or muster_taken.attempts >= 7
+        or ('resource-not-promoted' not in muster_taken.stdout and 'could not check' not in muster_dropped)
 
     - name: Start the cluster on this node again
       ansible.builtin.command:
