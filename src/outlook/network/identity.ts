@@ -42,5 +42,5 @@ export function hasName({ names }: Identity, patterns: readonly string[]): boole
 
 export function hasMac({ macs }: Identity, written: readonly string[]): boolean {
   const digits = (mac: string) => mac.toLowerCase().replaceAll(/[^\da-f]/g, '');
-  return written.some(one => macs.map(digits).includes(digits(one)));
+  return written.some(mac => macs.map(digits).includes(digits(mac)));
 }

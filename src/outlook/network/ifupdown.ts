@@ -1,14 +1,14 @@
 /** Asks ifupdown which commands it would run for an interface at the next boot. */
 import type { RunningNode } from '../outlook.ts';
-import { askOwner, firstLineOf, outputOf } from '../owners.ts';
+import { askOwner, firstLineOf } from '../owners.ts';
 import { runsAtBoot } from '../units.ts';
 import {
   noAddressing,
   notStarted,
-  routeOf,
   staticAddressing,
   type Addressing,
   type SavedSettings,
+  type WrittenRoute,
 } from './saved-settings.ts';
 
 const manager = 'networking.service';
@@ -30,7 +30,15 @@ export async function ifupdownSettings(link: string, node: RunningNode): Promise
     `/run/udhcpc.${link}.pid`,
   ];
   const hasLease = (await Promise.all(clients.map(path => files.type(path)))).includes('file');
-  return { ...noAddressing, place, folders: ['/etc/network'], isCurrent, hasLease, ...(await rehearse(link, node)) };
+  return {
+    ...noAddressing,
+    manager,
+    place,
+    folders: ['/etc/network'],
+    isCurrent,
+    hasLease,
+    ...(await rehearse(link, node)),
+  };
 }
 
 /** Picks the interface and its aliases, such as `eth0:1`, from a list. */
@@ -39,25 +47,29 @@ function namesOf(link: string, list: string): string[] {
 }
 
 async function rehearse(link: string, node: RunningNode): Promise<Partial<SavedSettings>> {
-  const refused = (words: string) => ({
-    obstacle: { reason: `ifupdown would not set up ${link}: ${words}`, remedy: `correct ${place}` },
+  const staysDown = (words: string, isRefusal = false): Partial<SavedSettings> => ({
+    obstacle: { reason: `ifupdown would not set up ${link}: ${words}`, remedy: `correct ${place}`, isRefusal },
   });
+  // ifquery fails for a mistake about any interface, while the boot goes on with the others.
   const listed = await askOwner(['ifquery', '--list'], node);
-  if (listed.exitCode !== 0) return refused(firstLineOf(listed));
-
-  const hasUdev = (await node.ports.files.type('/run/udev/control')) !== undefined;
-  const plugged = hasUdev ? namesOf(link, await outputOf(['ifquery', '--list', '--allow=hotplug'], node)) : [];
+  const plugged = namesOf(link, await listHotplugged(node));
   const names = [...plugged, ...namesOf(link, listed.stdout)];
-  if (names.length === 0) return refused(`it has no line "auto ${link}"`);
+  if (names.length === 0 && listed.exitCode === 0) return staysDown(`it has no line "auto ${link}"`);
+
+  const planned = await askOwner(['ifup', '--no-act', '--force', ...(names.length > 0 ? names : [link])], node);
+  if (planned.exitCode !== 0) return staysDown(firstLineOf(planned), true);
+  if (names.length === 0) return { doubt: `ifupdown does not list ${link} for the boot (${firstLineOf(listed)})` };
   if (plugged.length === 0 && !(await runsAtBoot(manager, node))) return { obstacle: notStarted(manager, link) };
 
-  const planned = await askOwner(['ifup', '--no-act', '--force', ...names], node);
-  if (planned.exitCode !== 0) return refused(firstLineOf(planned));
   const commands = `${planned.stderr}\n${planned.stdout}`;
   const missing = await missingBeforeAddress(commands, node);
-  return missing === undefined
-    ? addressingOf(commands)
-    : refused(`a pre-up line needs ${missing}, which does not exist`);
+  if (missing !== undefined) return staysDown(`a pre-up line needs ${missing}, which does not exist`);
+  return addressingOf(commands, link);
+}
+
+async function listHotplugged(node: RunningNode): Promise<string> {
+  if ((await node.ports.files.type('/run/udev/control')) === undefined) return '';
+  return (await askOwner(['ifquery', '--list', '--allow=hotplug'], node)).stdout;
 }
 
 /** ifup gives up at the first command that fails. */
@@ -70,24 +82,31 @@ async function missingBeforeAddress(commands: string, { ports }: RunningNode): P
   return paths[(await Promise.all(paths.map(path => ports.files.type(path)))).indexOf(undefined)];
 }
 
-function addressingOf(commands: string): Addressing {
-  const lengthOf = (mask: string) =>
-    String(
-      mask
-        .split('.')
-        .map(byte => Number(byte).toString(2))
-        .join('')
-        .replaceAll('0', '').length,
-    );
-  const written = [...commands.matchAll(/\bip (?:-[46] )?a\w* (?:add|replace) (\S+)/g)].map(([, address = '']) =>
-    address.replace(/(?<=\/)\d+(\.\d+){3}$/, lengthOf),
+/** A mask with gaps stays as it is, and so makes its address invalid. */
+function maskToLength(mask: string): string {
+  const bits = mask
+    .split('.')
+    .map(byte => Number(byte).toString(2).padStart(8, '0'))
+    .join('');
+  return /^1*0*$/.test(bits) ? String(bits.lastIndexOf('1') + 1) : mask;
+}
+
+function addressingOf(commands: string, link: string): Addressing {
+  const isForLink = (line: string): boolean =>
+    [undefined, link, '$IFACE'].includes(/ dev "?([$\w.-]{2,})/.exec(line)?.[1]);
+  const own = commands
+    .replaceAll(/[ \t]+/g, ' ')
+    .split('\n')
+    .filter(isForLink)
+    .join('\n');
+  const written = [...own.matchAll(/\bip (?:-[46] )?a\w* (?:add|replace) (\S+)/g)].map(([, address = '']) =>
+    address.replace(/(?<=\/)\d+(\.\d+){3}$/, maskToLength),
   );
-  const routes = [...commands.matchAll(/\bip (?:-[46] )?r\w* (?:add|replace) (\S+)(?:.* via (\S+))?/g)];
+  const routes = [...own.matchAll(/\bip (?:-[46] )?r(?:o\w*)? (?:add|replace) (\S+)(?:.* via (\S+))?/g)].map(
+    ([, destination = '', via = '']): WrittenRoute => [destination === 'default' ? '' : destination, via],
+  );
   return {
-    ...staticAddressing(
-      written,
-      routes.flatMap(([, destination = '', via = '']) => routeOf(destination, via)),
-    ),
+    ...staticAddressing(written, routes),
     dynamicFamilies: /dhclient|dhcpc/.test(commands) ? [4, 6] : [6],
     hasOtherRoutes: /route add -|\bgw\b|\bpeer\b/.test(commands),
   };

@@ -13,8 +13,12 @@ export interface Generated {
 
 const generators = ['/usr/libexec/netplan/generate', '/lib/netplan/generate'];
 
-/** Newer versions write the network files in a second program, `configure`. */
-const script = String.raw`if [ -x "$2" ]; then "$2"; else "$1"; fi >&2
+/**
+ * Newer versions write the network files in a second program, `configure`. Since 1.1 a boot skips faulty definitions,
+ * and the variable asks for the same.
+ */
+const script = String.raw`export NETPLAN_PARSER_IGNORE_ERRORS=1
+if [ -x "$2" ]; then "$2"; else "$1"; fi >&2
 for file in /run/systemd/network/* /run/NetworkManager/system-connections/*; do
   if [ -f "$file" ]; then printf '\0%s\n' "$file"; cat "$file"; fi
 done`;
@@ -31,9 +35,10 @@ export function askNetplan(node: RunningNode): Promise<Generated> {
     );
     const files = [...stdout.matchAll(/\0(.*)\n([^\0]*)/g)];
     const texts = new Map(files.map(([, path = '', text = '']) => [path, text]));
-    if (exitCode === 0) return { texts };
+    const skipped = /due to parsing errors\. (.*)/.exec(stderr)?.[1];
+    if (exitCode === 0 && skipped === undefined) return { texts };
 
-    const error = stderr.split('\n').find(line => line.trim() !== '' && !line.includes('WARNING')) ?? '';
+    const error = skipped ?? stderr.split('\n').find(line => line.trim() !== '' && !line.includes('WARNING')) ?? '';
     return {
       texts,
       refusal: { reason: `netplan refuses its files: ${error}`, remedy: `correct that in ${netplanFolder}` },

@@ -15,7 +15,13 @@ import {
   type Loaded,
   type Profile,
 } from './profiles.ts';
-import { noAddressing, notStarted, type NetworkObstacle, type SavedSettings } from './saved-settings.ts';
+import {
+  isUnchangedSinceStart,
+  noAddressing,
+  notStarted,
+  type NetworkObstacle,
+  type SavedSettings,
+} from './saved-settings.ts';
 
 const folders = ['/etc/NetworkManager', ifcfgFolder, netplanFolder];
 
@@ -30,12 +36,21 @@ export async function networkManagerSettings(link: string, node: RunningNode): P
   // A connection that lies only in /run mirrors the work of another tool, or is the automatic one for DHCP.
   const isCurrent = active !== undefined && (own.length > 0 || !/^(\/var)?\/run\/(?!.*netplan-)|^$/.test(active.file));
   const hasLease = isCurrent && (await nmcli(['--fields', 'DHCP4', 'device', 'show', link], node)).length > 0;
-  const known = { ...noAddressing, place: 'the connections of NetworkManager', folders, isCurrent, hasLease };
+  const known = {
+    ...noAddressing,
+    manager: networkManager,
+    place: 'the connections of NetworkManager',
+    folders,
+    isCurrent,
+    hasLease,
+  };
 
   const obstacle = isStarted ? await whyUnmanaged(identity, node) : notStarted(networkManager, link);
   if (obstacle) return { ...known, obstacle };
   const winner = winnerOf(profiles, identity, loaded);
-  return { ...known, ...(winner ? await settingsOf(winner, node) : { obstacle: whyNone(link, own[0]) }) };
+  if (winner === undefined) return { ...known, obstacle: whyNone(link, own[0]) };
+  const lateFailure = hasLease ? undefined : whyFailsWithoutLease(winner);
+  return { ...known, ...(await settingsOf(winner, node)), lateFailure, isReplaced: !isSame(winner, active) };
 }
 
 function isSame({ file, value }: Profile, loaded: Loaded | undefined): boolean {
@@ -47,7 +62,7 @@ const placeOf = ({ value }: Profile): string => `the connection "${value('connec
 /** The highest priority wins, and then the connection that was used last. Of two files with one UUID the newer counts. */
 function winnerOf(profiles: readonly Profile[], identity: Identity, loaded: readonly Loaded[]): Profile | undefined {
   const [link] = identity.names;
-  const deviceOf = (profile: Profile) => loaded.find(one => one.device !== '' && isSame(profile, one))?.device;
+  const deviceOf = (profile: Profile) => loaded.find(entry => entry.device !== '' && isSame(profile, entry))?.device;
   const fits = (profile: Profile) => {
     const [name, mac, patterns] = [
       'connection.interface-name',
@@ -64,35 +79,46 @@ function winnerOf(profiles: readonly Profile[], identity: Identity, loaded: read
   const byAge = profiles
     .filter(({ isRefused }) => !isRefused)
     .toSorted((a, b) => (a.modifiedAt ?? 0) - (b.modifiedAt ?? 0));
-  const distinct = [...new Map(byAge.map(one => [one.value('connection.uuid') || one.file, one])).values()];
-  const rankOf = (one: Profile) =>
-    2 * Number(one.value('connection.autoconnect-priority')) + Number(deviceOf(one) === link);
-  return distinct.filter(one => one.isAutomatic && fits(one)).toSorted((a, b) => rankOf(b) - rankOf(a))[0];
+  const distinct = [
+    ...new Map(byAge.map(profile => [profile.value('connection.uuid') || profile.file, profile])).values(),
+  ];
+  const rankOf = (profile: Profile) =>
+    2 * Number(profile.value('connection.autoconnect-priority')) + Number(deviceOf(profile) === link);
+  return distinct.filter(profile => profile.isAutomatic && fits(profile)).toSorted((a, b) => rankOf(b) - rankOf(a))[0];
 }
 
 async function settingsOf(profile: Profile, node: RunningNode): Promise<Partial<SavedSettings>> {
-  const { addresses, routes, dynamicFamilies, hasOtherRoutes = false, isStale, value } = profile;
+  const { addresses, routes, dynamicFamilies, hasOtherRoutes = false, unparsed, isStale, value } = profile;
   const place = placeOf(profile);
   const doubt = isStale ? `${place} is not saved on disk as it is now` : undefined;
-  const obstacle = await whyInvalid(profile, node);
-  return {
-    addresses,
-    routes,
-    dynamicFamilies,
-    hasOtherRoutes,
-    place,
-    doubt,
-    obstacle,
-    zone: value('connection.zone') || undefined,
-  };
+  const zone = value('connection.zone') || undefined;
+  const validity = await validate(profile, node);
+  return { addresses, routes, dynamicFamilies, hasOtherRoutes, unparsed, place, doubt, zone, ...validity };
 }
 
+/** NetworkManager gives up a connection that gets no lease, and then removes its static addresses too. */
+function whyFailsWithoutLease(profile: Profile): string | undefined {
+  const { addresses, dynamicFamilies, value } = profile;
+  const family = addresses.every(address => address.includes(':')) ? 6 : 4;
+  const waitsForEver = /^(2147483647|infinity)/.test(value(`ipv${family}.dhcp-timeout`));
+  if (addresses.length === 0 || !dynamicFamilies.includes(family) || waitsForEver) return undefined;
+  return `${placeOf(profile)} has ipv${family}.method auto but no lease, so it may lose its addresses minutes after a boot`;
+}
+
+/** The daemon names a connection without `id=` after its file, which nmcli does not see. */
+const validateScript = String.raw`{ printf '[connection]\nid=unnamed\n'; cat "$1"; } | nmcli --offline connection modify >/dev/null`;
+
 /** nmcli can judge a keyfile since version 1.40. An older one rejects the option. */
-async function whyInvalid({ file }: Profile, node: RunningNode): Promise<NetworkObstacle | undefined> {
-  if (!file.startsWith('/etc/NetworkManager/')) return undefined;
-  const result = await askOwner(['sh', '-c', 'nmcli --offline connection modify <"$1" >/dev/null', 'sh', file], node);
-  if (result.exitCode === 0 || result.stderr.includes("'--offline'")) return undefined;
-  return { reason: `NetworkManager refuses ${file}: ${firstLineOf(result)}`, remedy: 'correct that file' };
+async function validate({ file }: Profile, node: RunningNode): Promise<Pick<SavedSettings, 'obstacle' | 'doubt'>> {
+  if (!file.startsWith('/etc/NetworkManager/')) return {};
+  const result = await askOwner(['sh', '-c', validateScript, 'sh', file], node);
+  if (result.exitCode === 0) return {};
+  if (result.stderr.includes("'--offline'")) {
+    const isProved = await isUnchangedSinceStart([file], networkManager, node);
+    return isProved ? {} : { doubt: `${file} has changed, and this nmcli is too old to check it` };
+  }
+  const reason = `NetworkManager refuses ${file}: ${firstLineOf(result)}`;
+  return { obstacle: { reason, remedy: 'correct that file', isRefusal: true } };
 }
 
 function whyNone(link: string, own: Profile | undefined): NetworkObstacle {
@@ -111,6 +137,7 @@ function whyNone(link: string, own: Profile | undefined): NetworkObstacle {
     return {
       reason: `${placeOf(own)} no longer matches ${link}`,
       remedy: `correct the name or hardware address in ${own.file}`,
+      isRefusal: true,
     };
   return {
     reason: `${placeOf(own)} does not bring ${link} up at boot`,
@@ -121,7 +148,8 @@ function whyNone(link: string, own: Profile | undefined): NetworkObstacle {
 async function whyUnmanaged(identity: Identity, node: RunningNode): Promise<NetworkObstacle | undefined> {
   const remedy = 'correct its configuration in /etc/NetworkManager';
   const result = await node.once('NetworkManager.conf', () => askOwner(['NetworkManager', '--print-config'], node));
-  if (result.exitCode !== 0) return { reason: `NetworkManager would not start: ${firstLineOf(result)}`, remedy };
+  if (result.exitCode !== 0)
+    return { reason: `NetworkManager would not start: ${firstLineOf(result)}`, remedy, isRefusal: true };
 
   const specs = valuesOf(sectionsOf(result.stdout), 'keyfile', 'unmanaged-devices').flatMap(list =>
     list.split(/[,;]\s*/),
@@ -129,5 +157,5 @@ async function whyUnmanaged(identity: Identity, node: RunningNode): Promise<Netw
   const values = specs.map(spec => spec.replace(/^(interface-name:[=~]?|mac:)/, ''));
   const isNamed = hasName(identity, values) || hasMac(identity, values);
   if (!isNamed || specs.some(spec => spec.startsWith('except:'))) return undefined;
-  return { reason: `unmanaged-devices of NetworkManager includes ${identity.names[0] ?? ''}`, remedy };
+  return { reason: `unmanaged-devices of NetworkManager includes ${identity.names[0] ?? ''}`, remedy, isRefusal: true };
 }

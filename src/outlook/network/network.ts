@@ -7,13 +7,14 @@ import {
   byLastBoot,
   lost,
   lostUnlessUnchanged,
+  notKnown,
   orRemove,
   returns,
   unitFolder,
   type Outlook,
   type RunningNode,
 } from '../outlook.ts';
-import type { SavedSettings } from './saved-settings.ts';
+import { isUnchangedSinceStart, type NetworkObstacle, type SavedSettings } from './saved-settings.ts';
 
 /**
  * The paths that configure the network, and corosync.conf, which names the ring addresses. If one has changed, the last
@@ -41,15 +42,73 @@ export function savedSettingsOf(link: string, node: RunningNode): Promise<SavedS
     const answers = await Promise.all(
       [networkdSettings, networkManagerSettings, ifupdownSettings].map(ask => ask(link, node)),
     );
-    const all = answers.filter(one => one !== undefined).toSorted((a, b) => Number(b.isCurrent) - Number(a.isCurrent));
+    const all = answers
+      .filter(saved => saved !== undefined)
+      .toSorted((a, b) => Number(b.isCurrent) - Number(a.isCurrent));
     const working = all.filter(({ obstacle }) => obstacle === undefined);
     const current = all.find(({ isCurrent }) => isCurrent);
     if (current && working.includes(current)) return current;
     const successor = working.find(
-      one => one.addresses.length > 0 || (current?.hasLease && one.dynamicFamilies.includes(4)),
+      saved => saved.addresses.length > 0 || (current?.hasLease && saved.dynamicFamilies.includes(4)),
     );
     return successor ?? current;
   });
+}
+
+/** What the saved settings say by themselves, without the evidence of the last boot. */
+export type Judgement =
+  | { readonly is: 'saved' }
+  | { readonly is: 'doubtful' | 'fails-later'; readonly reason: string }
+  | ({ readonly is: 'link-down' | 'missing' } & NetworkObstacle);
+
+export async function judgeSettings(thing: NetworkThing, saved: SavedSettings, node: RunningNode): Promise<Judgement> {
+  const { name, link } = thing;
+  const { obstacle, lateFailure, place, unparsed } = saved;
+  if (await contradictsManager(saved, node))
+    return { is: 'doubtful', reason: `muster cannot follow how ${saved.manager} has set up ${link}` };
+  if (obstacle) return { is: 'link-down', ...obstacle };
+  if (saved.doubt !== undefined) return { is: 'doubtful', reason: saved.doubt };
+
+  const isSaved = thing.isIn(saved);
+  if (!isSaved && unparsed !== undefined)
+    return {
+      is: 'doubtful',
+      reason: `muster does not understand ${JSON.stringify(unparsed.slice(0, 60))} in ${place}`,
+    };
+  if (isSaved === false)
+    return {
+      is: 'missing',
+      reason: `${name} is on ${link} now, but it is not in ${place}`,
+      remedy: `add it to ${place}`,
+    };
+  if (lateFailure !== undefined) return { is: 'fails-later', reason: lateFailure };
+
+  const reason = isSaved
+    ? await doubtAboutLowerLinks(link, node)
+    : `muster cannot tell whether ${place} sets up ${name}`;
+  return reason === undefined ? { is: 'saved' } : { is: 'doubtful', reason };
+}
+
+/** True if the manager runs with the very files that it would refuse, as muster sees them. */
+async function contradictsManager(saved: SavedSettings, node: RunningNode): Promise<boolean> {
+  return saved.obstacle?.isRefusal === true && (await isUnchangedSinceStart(saved.folders, saved.manager, node));
+}
+
+/** A bond, a bridge or a VLAN gets its address even if the cards below it stay down. */
+async function doubtAboutLowerLinks(link: string, node: RunningNode): Promise<string | undefined> {
+  const entries = (await node.ports.files.list(`/sys/class/net/${link}`)) ?? [];
+  const lowerLinks = entries.flatMap(entry => /^lower_(.+)/.exec(entry)?.[1] ?? []);
+  const upper = await savedSettingsOf(link, node);
+  if (lowerLinks.length === 0 || upper === undefined) return undefined;
+  if (await isUnchangedSinceStart(upper.folders, upper.manager, node)) return undefined;
+
+  for (const lower of lowerLinks) {
+    const saved = await savedSettingsOf(lower, node);
+    if (saved?.isReplaced) return `${saved.place} would take over ${lower}, which ${link} needs`;
+    const doubt = saved?.obstacle?.reason ?? saved?.doubt ?? (await doubtAboutLowerLinks(lower, node));
+    if (doubt !== undefined) return doubt;
+  }
+  return undefined;
 }
 
 export async function networkOutlook(thing: NetworkThing, node: RunningNode): Promise<Outlook> {
@@ -57,31 +116,27 @@ export async function networkOutlook(thing: NetworkThing, node: RunningNode): Pr
   if (link === 'lo' && /^(lo$|127\.|::1$)/.test(name)) return returns;
 
   const saved = await savedSettingsOf(link, node);
-  if (saved === undefined)
-    return byLastBoot(
-      node,
-      `muster knows no network manager of ${link}, so it cannot tell what sets up ${name}`,
-      allSettings,
-    );
+  if (saved === undefined) {
+    const reason = `muster knows no network manager of ${link}, so it cannot tell what sets up ${name}`;
+    return byLastBoot(node, reason, allSettings);
+  }
 
-  const { obstacle, doubt, place, folders } = saved;
-  if (obstacle)
-    return lostUnlessUnchanged(node, lost('network-not-saved', obstacle.reason, obstacle.remedy), [
-      ...folders,
-      unitFolder,
-    ]);
-  if (doubt !== undefined) return byLastBoot(node, doubt, allSettings);
-
-  const isSaved = thing.isIn(saved);
-  if (isSaved) return returns;
-  if (isSaved === undefined)
-    return byLastBoot(node, `muster cannot tell whether ${place} sets up ${name}`, allSettings);
-
-  const reason = `${name} is on ${link} now, but it is not in ${place}`;
-  const outlook = await lostUnlessUnchanged(
-    node,
-    lost('network-not-saved', reason, orRemove(`add it to ${place}`, node)),
-    folders,
-  );
-  return outlook.is === 'returns' ? byLastBoot(node, reason, [usualConf]) : outlook;
+  const judgement = await judgeSettings(thing, saved, node);
+  switch (judgement.is) {
+    case 'saved':
+      return returns;
+    case 'doubtful':
+      return byLastBoot(node, judgement.reason, allSettings);
+    case 'fails-later':
+      return notKnown(judgement.reason);
+    case 'link-down': {
+      const loss = lost('network-not-saved', judgement.reason, judgement.remedy);
+      return lostUnlessUnchanged(node, loss, [...saved.folders, unitFolder]);
+    }
+    case 'missing': {
+      const loss = lost('network-not-saved', judgement.reason, orRemove(judgement.remedy, node));
+      const outlook = await lostUnlessUnchanged(node, loss, saved.folders);
+      return outlook.is === 'returns' ? byLastBoot(node, loss.reason, [usualConf]) : outlook;
+    }
+  }
 }

@@ -2,7 +2,8 @@
  * Finds the file that systemd-networkd would choose for an interface at the next boot: systemd.network(5). networkd
  * cannot be asked, because it applies whatever it reads.
  */
-import { basename } from 'node:path';
+import { basename, dirname } from 'node:path';
+import { shellQuote } from '../../lib/shell.ts';
 import {
   dropInsIn,
   foldersOf,
@@ -15,18 +16,18 @@ import {
 } from '../../systemd/unit-text.ts';
 import { wallTimeOf } from '../changes.ts';
 import type { RunningNode } from '../outlook.ts';
-import { outputOf } from '../owners.ts';
+import { askOwner, CannotKnowError, firstLineOf } from '../owners.ts';
 import { runsAtBoot } from '../units.ts';
 import { hasMac, hasName, identityOf, type Identity } from './identity.ts';
 import { askNetplan, netplanFolder } from './netplan.ts';
 import {
   noAddressing,
   notStarted,
-  routeOf,
   staticAddressing,
   type Addressing,
   type NetworkObstacle,
   type SavedSettings,
+  type WrittenRoute,
 } from './saved-settings.ts';
 
 const manager = 'systemd-networkd.service';
@@ -35,6 +36,7 @@ const ownFolder = '/etc/systemd/network';
 interface NetworkFile {
   readonly path: string;
   readonly sections: readonly Section[];
+  readonly dropIns: readonly string[];
 }
 
 /** Returns undefined if networkd does not manage the interface now, and does not run at boot. */
@@ -48,6 +50,7 @@ export async function networkdSettings(link: string, node: RunningNode): Promise
   const hasLease = (await files.type(`/run/systemd/netif/leases/${index}`)) !== undefined;
   const known = {
     ...noAddressing,
+    manager,
     place: ownFolder,
     folders: [ownFolder, netplanFolder],
     isCurrent: inUse !== undefined,
@@ -77,27 +80,30 @@ async function choose(link: string, inUse: string, node: RunningNode): Promise<P
   for (const file of all.filter(({ path }) => path.endsWith('.network'))) {
     const fits = matches(file, identity) ?? (await matchedAtStart(file, inUse, node));
     if (fits === false) continue;
-    if (fits && possible.length === 0) return { ...settingsOf(file, link), doubt: doubtAbout(file, identity, all) };
+    if (fits && possible.length === 0) {
+      const unreadable = await findUnreadable(file.dropIns, node);
+      if (unreadable !== undefined) return { doubt: cannotRead(unreadable) };
+      return { ...settingsOf(file, link), doubt: doubtAbout(file, identity, all), isReplaced: file.path !== inUse };
+    }
     possible.push(file);
     if (fits) break;
   }
 
   const [first] = possible.filter(({ path }) => !isOfVendor(path));
   if (first) return { doubt: `muster cannot tell whether ${placeOf(first.path)} will set up ${link}` };
-  return { obstacle: await whyNoFile(link, inUse, node) };
+  return { obstacle: { ...(await whyNoFile(link, inUse, node)), isRefusal: true } };
 }
 
 async function whyNoFile(link: string, inUse: string, node: RunningNode): Promise<NetworkObstacle> {
   const { refusal } = await askNetplan(node);
   if (refusal && isOfNetplan(inUse)) return refusal;
-  if (inUse.startsWith(ownFolder) && !(await isReadable(inUse, node)))
-    return {
-      reason: `networkd cannot read ${inUse}, because it does not run as root`,
-      remedy: 'give that file the mode 644',
-    };
+  const unreadable = inUse.startsWith(ownFolder) ? await findUnreadable([inUse], node) : undefined;
+  if (unreadable !== undefined)
+    return { reason: cannotRead(unreadable), remedy: `let it read that: chmod a+rX ${shellQuote(unreadable)}` };
   return { reason: `no saved settings match ${link} any more`, remedy: `restore or correct ${placeOf(inUse)}` };
 }
 
+const cannotRead = (path: string): string => `networkd cannot read ${path}, because it does not run as root`;
 const isOfNetplan = (path: string): boolean => path.startsWith('/run/systemd/network/10-netplan-');
 const isOfVendor = (path: string): boolean => /^(\/usr)?\/lib\//.test(path);
 const placeOf = (path: string): string => (isOfNetplan(path) ? netplanFolder : path);
@@ -110,9 +116,9 @@ async function readFiles(node: RunningNode): Promise<NetworkFile[]> {
   for (const path of texts.keys()) if (!paths.has(basename(path))) paths.set(basename(path), path);
 
   const found: NetworkFile[] = [];
-  for (const name of [...paths.keys()].filter(one => /\.net(work|dev)$/.test(one)).sort()) {
+  for (const name of [...paths.keys()].filter(file => /\.net(work|dev)$/.test(file)).sort()) {
     const path = paths.get(name) ?? '';
-    if (!texts.has(path) && !(await isReadable(path, node))) continue;
+    if (!texts.has(path) && (await findUnreadable([path], node)) !== undefined) continue;
     const dropIns = paths.has(`${name}.d`)
       ? await dropInsIn(
           folders.map(folder => `${folder}/${name}.d`),
@@ -120,16 +126,32 @@ async function readFiles(node: RunningNode): Promise<NetworkFile[]> {
         )
       : [];
     const main = sectionsOf(texts.get(path) ?? (await files.read(path)) ?? '');
-    found.push({ path, sections: [...main, ...(await readSections(dropIns, files))] });
+    found.push({ path, dropIns, sections: [...main, ...(await readSections(dropIns, files))] });
   }
   return found;
 }
 
+/** Returns the first of these files, or of their folders, that the user of networkd cannot read. */
+async function findUnreadable(paths: readonly string[], node: RunningNode): Promise<string | undefined> {
+  for (const path of paths.flatMap(file => [dirname(file), file])) {
+    if (!(await node.once(`networkd reads ${path}`, () => isReadable(path, node)))) return path;
+  }
+  return undefined;
+}
+
+const asNetworkd = ['setpriv', '--reuid=systemd-network', '--regid=systemd-network', '--init-groups'];
+
+/** The kernel judges all but the plain case, because groups, ACLs and the targets of links count too. */
 async function isReadable(path: string, node: RunningNode): Promise<boolean> {
   const entry = await node.ports.files.entry(path);
-  if (entry === undefined || (entry.mode & 0o004) !== 0) return true;
-  const [user, group] = (await outputOf(['stat', '--format=%U %G', path], node)).trim().split(' ');
-  return user === 'systemd-network' || (group === 'systemd-network' && (entry.mode & 0o040) !== 0);
+  if (entry === undefined) return true;
+  const isFolder = entry.type === 'directory';
+  const needed = isFolder ? 0o005 : 0o004;
+  if (entry.type !== 'symlink' && (entry.mode & needed) === needed) return true;
+
+  const result = await askOwner([...asNetworkd, 'test', '-r', isFolder ? `${path}/.` : path], node);
+  if (result.stderr !== '') throw new CannotKnowError(firstLineOf(result));
+  return result.exitCode === 0;
 }
 
 /** Returns undefined if that depends on more than names and hardware addresses. */
@@ -182,22 +204,32 @@ function settingsOf({ path, sections }: NetworkFile, link: string): Partial<Save
 }
 
 function addressingOf(sections: readonly Section[]): Addressing {
-  const written = ['Network', 'Address'].flatMap(section => valuesOf(sections, section, 'Address'));
-  const gateways = valuesOf(sections, 'Network', 'Gateway').flatMap(gateway => routeOf('', gateway));
-  const routes = sections.flatMap(section => {
-    const [destination = '', gateway = ''] = ['Destination', 'Gateway'].map(key =>
-      valuesOf([section], 'Route', key).at(-1),
-    );
-    return routeOf(destination, gateway);
-  });
+  // A section [Address] or [Route] describes one of them, so its last value counts.
+  const last = (section: Section, key: string): string => valuesOf([section], section.name, key).at(-1) ?? '';
+  const named = (wanted: string): Section[] => sections.filter(({ name }) => name === wanted);
+  const written = [
+    ...valuesOf(sections, 'Network', 'Address'),
+    ...named('Address').map(section => last(section, 'Address')),
+  ];
+  const gateways = valuesOf(sections, 'Network', 'Gateway').map((gateway): WrittenRoute => ['', gateway]);
+  const routes = named('Route').map((section): WrittenRoute => [
+    last(section, 'Destination'),
+    last(section, 'Gateway'),
+  ]);
   const keys = sections.flatMap(({ settings }) => settings.map(([key]) => key));
   const derives = keys.some(key => /^(NextHop|MultiPathRoute|IPv4LLRoute|DefaultRouteOnDevice|Peer)$/.test(key));
   return {
     ...staticAddressing(written, [...gateways, ...routes]),
-    // IPv6 always counts as dynamically configured, because networkd accepts router advertisements by default.
-    dynamicFamilies: /^(yes|true|on|1|both|ipv4|v4)$/i.test(valuesOf(sections, 'Network', 'DHCP').at(-1) ?? '')
-      ? [4, 6]
-      : [6],
+    dynamicFamilies: dynamicFamiliesOf(sections),
     hasOtherRoutes: derives || written.some(address => !address.includes('/')),
   };
+}
+
+function dynamicFamiliesOf(sections: readonly Section[]): (4 | 6)[] {
+  const last = (key: string): string => valuesOf(sections, 'Network', key).at(-1) ?? '';
+  const families: (4 | 6)[] = [];
+  if (/^(yes|true|on|1|both|ipv4|v4)$/i.test(last('DHCP'))) families.push(4);
+  // networkd accepts router advertisements by default.
+  if (!/^(no|false|off|0)$/i.test(last('IPv6AcceptRA')) || /^(yes|true|ipv6)$/.test(last('DHCP'))) families.push(6);
+  return families;
 }

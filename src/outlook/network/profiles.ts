@@ -1,11 +1,11 @@
 /** Lists the connections that NetworkManager would load at the next boot. It notices a changed file only at a reload. */
 import { basename } from 'node:path';
 import { isUp } from '../../systemd/systemd.ts';
-import { pathsIn, sectionsOf, settingsIn } from '../../systemd/unit-text.ts';
+import { pathsIn, sectionsOf } from '../../systemd/unit-text.ts';
 import type { RunningNode } from '../outlook.ts';
 import { outputOf } from '../owners.ts';
 import { askNetplan } from './netplan.ts';
-import { addressIn, routeOf, staticAddressing, type Addressing } from './saved-settings.ts';
+import { staticAddressing, type Addressing, type WrittenRoute } from './saved-settings.ts';
 
 export const networkManager = 'NetworkManager.service';
 export const ifcfgFolder = '/etc/sysconfig/network-scripts';
@@ -48,7 +48,7 @@ export function savedProfiles(node: RunningNode): Promise<Profile[]> {
     );
     const onDisk = await Promise.all([
       ...keyfiles.map(path => readKeyfile(path, node)),
-      ...loaded.filter(({ file }) => file.startsWith(ifcfgFolder)).map(one => askIfcfg(one, node)),
+      ...loaded.filter(({ file }) => file.startsWith(ifcfgFolder)).map(profile => askIfcfg(profile, node)),
     ]);
     const generated = [...texts]
       .filter(([path]) => path.endsWith('.nmconnection'))
@@ -75,16 +75,16 @@ function fromKeyfile(file: string, text: string): Profile {
   const values = new Map(
     sections.flatMap(({ name, settings }) => settings.map(([key, value]) => [`${name}.${key}`, value])),
   );
-  const families = ['ipv4', 'ipv6'].filter(family => values.get(`${family}.method`) !== 'disabled');
-  const numbered = (name: RegExp) =>
-    families
-      .flatMap(family => settingsIn(sections, family))
-      .filter(([key]) => name.test(key))
+  if (!values.has('connection.id')) values.set('connection.id', basename(file, '.nmconnection'));
+  const families = ['ipv4', 'ipv6'].filter(family => !/^(disabled|ignore)$/.test(values.get(`${family}.method`) ?? ''));
+  const numbered = (name: RegExp): string[][] =>
+    [...values]
+      .filter(([key]) => families.some(family => key.startsWith(`${family}.`)) && name.test(key))
       .map(([, value]) => value.split(/[,;]/));
 
   // The second field of an address is the gateway.
-  const addresses = numbered(/^address(es)?\d*$/);
-  const routes = [...numbered(/^routes?\d*$/), ...addresses.map(([, gateway = '']) => ['', gateway])];
+  const addresses = numbered(/\.address(es)?\d*$/);
+  const routes = [...numbered(/\.routes?\d*$/), ...addresses.map(([, gateway = '']) => ['', gateway])];
   return profileOf(
     file,
     key => values.get(key) ?? '',
@@ -97,13 +97,13 @@ async function askIfcfg({ uuid, file }: Loaded, node: RunningNode): Promise<Prof
   const lines = await nmcli(['--fields', 'profile', 'connection', 'show', 'uuid', uuid], node);
   const value = (key: string) => lines.find(line => line.startsWith(`${key}:`))?.slice(key.length + 1) ?? '';
   const ofBoth = (key: string) =>
-    ['ipv4', 'ipv6'].flatMap(family => value(`${family}.${key}`).split(',')).filter(Boolean);
+    ['ipv4', 'ipv6'].flatMap(family => value(`${family}.${key}`).split(/, */)).filter(Boolean);
   // A route is `10.89.0.0/24 10.88.0.1 100`, with a gateway and a metric that may be missing.
   const profile = profileOf(
     file,
     value,
     ofBoth('addresses'),
-    ofBoth('routes').map(route => route.trim().split(' ')),
+    ofBoth('routes').map(route => route.split(' ').filter(word => /^[\da-f]*[.:]/.test(word))),
   );
   return [{ ...profile, isStale: !agrees(await node.ports.files.read(file), profile.addresses, profile.isAutomatic) }];
 }
@@ -116,9 +116,9 @@ function profileOf(
 ): Profile {
   const all = [...routes, ['', value('ipv4.gateway')], ['', value('ipv6.gateway')]];
   // NetworkManager adds a host route to a gateway outside the networks of the interface.
-  const withHosts = all.flatMap(([destination = '', via = '']) => [
-    ...routeOf(destination, via),
-    ...addressIn(via).flatMap(host => routeOf(host, '')),
+  const withHosts = all.flatMap(([destination = '', via = '']): WrittenRoute[] => [
+    [destination, via],
+    [via, ''],
   ]);
   return {
     file,

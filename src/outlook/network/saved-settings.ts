@@ -1,8 +1,12 @@
 /** Describes what a network manager would set up on one interface at the next boot. */
 import { canonicalAddress, networkAddress } from '../../lib/ip-address.ts';
 import { shellQuote } from '../../lib/shell.ts';
+import { lastChangeOf, wallTimeOf } from '../changes.ts';
+import type { RunningNode } from '../outlook.ts';
 
 export interface SavedSettings extends Addressing {
+  /** The unit of the manager. */
+  readonly manager: string;
   /** The file or connection that holds these settings, worded for a message. */
   readonly place: string;
   /** The folders in which the manager keeps all its settings. */
@@ -13,13 +17,22 @@ export interface SavedSettings extends Addressing {
   readonly hasLease: boolean;
   /** The reason why these settings may not be those of the next boot. */
   readonly doubt?: string | undefined;
+  /** Why the interface may fail some minutes after a boot, so that a good start does not disprove it. */
+  readonly lateFailure?: string | undefined;
+  /** True if the next boot would choose another file or connection than the one in use. */
+  readonly isReplaced?: boolean;
   readonly obstacle?: NetworkObstacle | undefined;
   /** The zone of firewalld that the manager puts the interface into. */
   readonly zone?: string | undefined;
 }
 
 /** Why a manager would not bring the interface up at all. */
-export type NetworkObstacle = Readonly<Record<'reason' | 'remedy', string>>;
+export interface NetworkObstacle {
+  readonly reason: string;
+  readonly remedy: string;
+  /** True if the manager would not use these files even on request. */
+  readonly isRefusal?: boolean;
+}
 
 export interface Addressing {
   /** The IP versions (4, 6) for which the interface gets its addresses from DHCP or router advertisements. */
@@ -29,16 +42,26 @@ export interface Addressing {
   readonly routes: readonly SavedRoute[];
   /** True if the manager derives further routes, which muster does not know. */
   readonly hasOtherRoutes?: boolean;
+  /** The first address or gateway that muster does not wholly understand, and has therefore left out. */
+  readonly unparsed?: string | undefined;
 }
 
 export const noAddressing: Addressing = { dynamicFamilies: [], addresses: [], routes: [] };
 
-/** `written` are addresses with their prefix length. */
+/** An empty destination means the default route, and an empty gateway a direct one. */
+export type WrittenRoute = readonly [destination: string, gateway: string];
+
+/** `addresses` have their prefix length. */
 export function staticAddressing(
-  written: readonly string[],
-  routes: readonly SavedRoute[],
+  addresses: readonly string[],
+  routes: readonly WrittenRoute[],
 ): Omit<Addressing, 'dynamicFamilies'> {
-  return { addresses: written.flatMap(addressIn), routes: [...written.flatMap(one => routeOf(one, '')), ...routes] };
+  const all = [...addresses.map((address): WrittenRoute => [address, '']), ...routes];
+  return {
+    addresses: addresses.flatMap(text => parsePrefix(text)?.address ?? []),
+    routes: all.flatMap(route => parseRoute(route) ?? []),
+    unparsed: all.flat().find(text => text !== '' && parsePrefix(text) === undefined),
+  };
 }
 
 export function notStarted(manager: string, link: string): NetworkObstacle {
@@ -55,32 +78,45 @@ export interface SavedRoute {
   readonly via: string | undefined;
 }
 
-/** Returns the address of a text such as `10.0.0.5/24` as a list, which is empty if there is none. */
-export function addressIn(text: string): string[] {
-  const address = canonicalAddress(text.trim().split(/[/\s]/)[0] ?? '');
-  return address === undefined ? [] : [address];
+/** Parses `10.0.0.5/24` or a bare address. Any further text makes it invalid, as it does for the managers. */
+export function parsePrefix(text: string): { readonly address: string; readonly length: number } | undefined {
+  const [, written = '', digits] = /^([^/]+)(?:\/(0|[1-9]\d*))?$/.exec(text) ?? [];
+  const address = canonicalAddress(written);
+  if (address === undefined) return undefined;
+  const hostLength = address.includes(':') ? 128 : 32;
+  const length = Number(digits ?? hostLength);
+  return length > hostLength ? undefined : { address, length };
 }
 
-/**
- * Builds a route from the configured destination and gateway, as a list of one, or an empty list if both are missing. A
- * gateway without a destination means the default route.
- */
-export function routeOf(destination: string, gateway: string): SavedRoute[] {
-  const [address] = addressIn(destination);
-  const [via] = addressIn(gateway);
-  if (address === undefined) {
-    if (via === undefined) return [];
-    return [{ prefix: via.includes(':') ? '::/0' : '0.0.0.0/0', via }];
-  }
+function parseRoute([destination, gateway]: WrittenRoute): SavedRoute | undefined {
+  const via = canonicalAddress(gateway);
+  if (via === undefined && gateway !== '') return undefined;
+  if (via !== undefined && destination === '') return { prefix: via.includes(':') ? '::/0' : '0.0.0.0/0', via };
 
-  const hostLength = address.includes(':') ? 128 : 32;
-  const length = Number(/^\s*\S+?\/(\d+)/.exec(destination)?.[1] ?? hostLength);
-  return [{ prefix: `${networkAddress(address, length)}/${length}`, via }];
+  const parsed = parsePrefix(destination);
+  if (parsed === undefined) return undefined;
+  const isDirect = via === '0.0.0.0' || via === '::';
+  return {
+    prefix: `${networkAddress(parsed.address, parsed.length)}/${parsed.length}`,
+    via: isDirect ? undefined : via,
+  };
 }
 
 /** True if the address lies in a prefix such as `10.0.0.0/24`, or is that address if there is no length. */
 export function isInPrefix(address: string, prefix: string): boolean {
-  const [route] = routeOf(prefix, '');
-  const [network = '', length] = route?.prefix.split('/') ?? [];
-  return network.includes(':') === address.includes(':') && networkAddress(address, Number(length)) === network;
+  const parsed = parsePrefix(prefix);
+  return (
+    parsed !== undefined && networkAddress(address, parsed.length) === networkAddress(parsed.address, parsed.length)
+  );
+}
+
+/** True if the manager has read these files or folders at its start as they are now. */
+export async function isUnchangedSinceStart(
+  paths: readonly string[],
+  manager: string,
+  node: RunningNode,
+): Promise<boolean> {
+  const { files, clock } = node.ports;
+  const changes = await Promise.all(paths.map(path => lastChangeOf(path, files)));
+  return Math.max(...changes) <= wallTimeOf((await node.unit(manager)).inactiveExitAt, clock);
 }
