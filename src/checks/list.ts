@@ -12,6 +12,7 @@ import { checkFstab } from './boot/fstab.ts';
 import { checkChanges } from './boot/good-start.ts';
 import { checkCommands, checkCorosyncConfig, checkPrerequisites, ofPrerequisites } from './boot/prerequisites.ts';
 import { checkVotes, checkWayToPeers } from './boot/reach-peers.ts';
+import { checkResourceNetwork } from './boot/resource-network.ts';
 import { checkKey, checkRingSettings } from './boot/saved-corosync.ts';
 import { checkSharedStorage } from './boot/shared-storage.ts';
 import { checkHold, checkLastStart, checkServicesLoad, checkStarter } from './boot/starter.ts';
@@ -19,6 +20,7 @@ import { checkTransaction } from './boot/transaction.ts';
 import { checkRequirements, checkUnitSettings } from './boot/unit-settings.ts';
 import { examineCluster, examineDisk, examineRemoteNode } from './cluster/obstacles.ts';
 import type { Examined } from './cluster/resources/examine.ts';
+import { examineRings } from './cluster/rings.ts';
 import { checkBoundServices } from './file/bound-services.ts';
 import { checkResourceCircles, checkResourceUnits, checkStartedWithDaemons } from './file/circular.ts';
 import {
@@ -189,6 +191,7 @@ export const checks: readonly Row[] = [
   { cost: 'dear', predicts: ifConfParses(checkRingSettings), subject: 'the settings of the running corosync' },
   { cost: 'dear', predicts: checkKey, subject: 'the key of corosync' },
   { cost: 'dear', predicts: checkWayToPeers, subject: 'the routes to the peers' },
+  { cost: 'dear', predicts: checkResourceNetwork, subject: 'the networks of the resources' },
   { cost: 'dear', predicts: checkFirewall, subject: 'the saved firewall' },
   { cost: 'dear', predicts: checkStartState, subject: 'the state in which this node joins' },
   { cost: 'live', predicts: checkVotes, subject: 'the votes' },
@@ -198,6 +201,7 @@ export const checks: readonly Row[] = [
   { cost: 'live', predicts: checkLastStart, subject: 'the last start' },
 
   { cost: 'live', examines: examineCluster, subject: 'peers and resources' },
+  { cost: 'live', examines: examineRings, subject: 'the rings of corosync' },
   { cost: 'live', examines: examineRemoteNode, subject: 'the connection of a remote node' },
   { cost: 'live', examines: examineDisk, subject: 'the disk of the daemons' },
 ];

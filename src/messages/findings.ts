@@ -457,6 +457,10 @@ export const findings = {
     'Fencing is on, as it is by default, but the cluster has neither a fence device nor sbd. pacemaker then starts no resource.',
     'Add a fence device or sbd. Set `stonith-enabled=false` only for a trial, because two nodes could then write to the same data.',
   ),
+  'ring-down': warning(
+    'One ring of corosync reaches none of the peers that run. The cluster works over another ring, but splits if the last one fails.',
+    'See the links with `corosync-cfgtool -s`. Check the cable, the switch, the addresses and the firewall of that ring on both ends.',
+  ),
   'qdevice-dropped': warning(
     'The server of the quorum device accepts connections, but corosync-qdevice cannot stay connected. Most often the server has new certificates. Only its own log names the reason.',
     'Read `journalctl -u corosync-qnetd` on the server. For new certificates, remove the quorum device from the cluster and add it again.',

@@ -1,37 +1,39 @@
 /** Checks whether this node would reach its peers after a reboot, and whether they would give it quorum. */
 import { quorumOptions, readCorosyncConf } from '../../cluster/corosync-conf.ts';
-import { familyOf } from '../../kinds/ip.ts';
+import { addressOutlook } from '../../kinds/address-outlook.ts';
 import { joinNames, mostNamed } from '../../lib/text.ts';
 import { networkOutlook, savedSettingsOf } from '../../outlook/network/network.ts';
-import { isInPrefix, type SavedSettings } from '../../outlook/network/saved-settings.ts';
-import { atLeastOf, returns, type Outlook } from '../../outlook/outlook.ts';
-import { askOwner } from '../../outlook/owners.ts';
+import { atLeastOf, notKnown, returns, type Outlook } from '../../outlook/outlook.ts';
 import { quorumLook } from '../../services/corosync.ts';
 import { losesQuorum, quorumAfterLeaving, type QuorumAfter } from '../../services/quorum-after.ts';
-import { alarm, waitsForPeers, type Result } from '../result.ts';
+import { cannotKnow, failed, notApplicable, passed, type Outcome } from '../outcome.ts';
+import { alarm, waitsForPeers } from '../result.ts';
 import { seenBy, type BootNode } from './boot-node.ts';
 import { isOfCorosync } from './prerequisites.ts';
+import { nextHopTo, routeTo } from './routes.ts';
 import { joinedIds, listedIds, nameOf, runningRing, runningSettings } from './running-corosync.ts';
 
-export async function checkVotes(node: BootNode): Promise<Result[]> {
-  const settings = (await runningSettings(node)) ?? new Map<string, string>();
+export async function checkVotes(node: BootNode): Promise<Outcome> {
+  const settings = await runningSettings(node);
+  if (settings === undefined) return notApplicable;
   const [listed, joined] = [listedIds(settings), joinedIds(settings)];
   const missing = listed.filter(id => !joined.includes(id)).map(id => nameOf(id, settings));
-  if (missing.length === 0) return [];
+  if (missing.length === 0) return passed;
 
-  const votes = quorumAfterLeaving(await quorumLook(node.ports, node.signal));
-  if (votes === undefined) throw new Error('corosync-quorumtool does not report the votes');
+  const answer = await quorumLook(node.ports, node.signal);
+  if (answer.timedOut) throw new Error('corosync-quorumtool gave no answer');
+  const votes = quorumAfterLeaving(answer);
+  if (votes === undefined) return cannotKnow('corosync-quorumtool does not report the votes');
   const { waitForAll, hasTwoNode } = quorumOptions((await readCorosyncConf(node.files)) ?? '');
   // A node that joins a quorate partition does not wait for all.
-  if (votes.isQuorateNow && votes.staying.length > 0 && !losesQuorum(votes, undefined)) return [];
-  if (!waitForAll && (hasTwoNode || hasMajority(votes, listed.length))) return [];
-  if ((await node.cib())?.options.get('no-quorum-policy') === 'ignore') return [];
+  if (votes.isQuorateNow && votes.staying.length > 0 && !losesQuorum(votes, undefined)) return passed;
+  if (!waitForAll && (hasTwoNode || hasMajority(votes, listed.length))) return passed;
+  if ((await node.cib())?.options.get('no-quorum-policy') === 'ignore') return passed;
 
   const names = joinNames(missing, mostNamed);
   const message = `without ${names}, this node would have no quorum after a start${waitForAll ? ' (wait_for_all)' : ''}`;
-  return [
-    alarm('would-lack-quorum', message, `bring ${names} back before you reboot this node`, waitsForPeers(missing)),
-  ];
+  const remedy = `bring ${names} back before you reboot this node`;
+  return failed(alarm('would-lack-quorum', message, remedy, waitsForPeers(missing)));
 }
 
 /** A start forgets that somebody, or last_man_standing, has lowered the expected votes. */
@@ -39,37 +41,43 @@ function hasMajority({ isQuorateNow, totalVotes, expectedVotes }: QuorumAfter, n
   return isQuorateNow && (expectedVotes >= nodes || 2 * totalVotes > nodes);
 }
 
-/** Returns the interface through which the kernel sends to an address. */
-export function linkTo(address: string, node: BootNode): Promise<string | undefined> {
-  return node.once(
-    `link to ${address}`,
-    async () => /\bdev (\S+)/.exec((await askOwner(['ip', 'route', 'get', address], node)).stdout)?.[1],
-  );
-}
-
-export async function checkWayToPeers(node: BootNode): Promise<Result[]> {
+export async function checkWayToPeers(node: BootNode): Promise<Outcome> {
   const ring = await runningRing(node);
-  const prerequisite = node.config.prerequisites.find(isOfCorosync);
-  if (ring === undefined || prerequisite === undefined) return [];
+  if (ring === undefined) return notApplicable;
 
-  const seen = { ...seenBy(prerequisite, node), toRemove: '' };
+  const prerequisite = node.config.prerequisites.find(isOfCorosync);
+  const seen = prerequisite ? { ...seenBy(prerequisite, node), toRemove: '' } : node;
+  let outcome = passed;
   for (const { name, addresses } of ring.peers) {
-    const ways = await Promise.all([...addresses.values()].map(address => wayTo(address, seen)));
-    const way = atLeastOf(1, ways);
-    if (way.is === 'lost') return [alarm(way.code, way.reason, way.remedy, waitsForPeers([name]))];
+    const ways = [...addresses].map(([number, address]) => wayTo(address, ring.own.addresses.get(number), seen));
+    const known = await Promise.all(ways);
+    // The check of the ring address has already said so if no ring gets its address.
+    if (prerequisite && known.every(({ isAddressLost }) => isAddressLost)) continue;
+    const way = atLeastOf(
+      1,
+      known.map(({ outlook }) => outlook),
+    );
+    if (way.is === 'returns') continue;
+    // Without that prerequisite, no boot can show that something else sets the ring up.
+    if (way.is === 'lost' && prerequisite)
+      return failed(alarm(way.code, way.reason, way.remedy, waitsForPeers([name])));
+    outcome = cannotKnow(way.reason);
   }
-  return [];
+  return outcome;
 }
 
-async function wayTo(address: string, node: BootNode): Promise<Outlook> {
-  const link = await linkTo(address, node);
-  const saved = link === undefined ? undefined : await savedSettingsOf(link, node);
-  // The check of the ring address reports an interface that gets no address at all.
-  if (link === undefined || saved === undefined || saved.obstacle || saved.addresses.length === 0) return returns;
+/** A ring works only if both its address and its route come back. */
+async function wayTo(
+  peer: string,
+  own: string | undefined,
+  node: BootNode,
+): Promise<{ readonly outlook: Outlook; readonly isAddressLost?: true }> {
+  const hop = await nextHopTo(peer, node);
+  if (hop === undefined) return { outlook: notKnown(`muster finds no route to ${peer}`) };
+  // Without a known manager, the last boot is the evidence, and the check of the ring address goes by that.
+  if ((await savedSettingsOf(hop.link, node)) === undefined) return { outlook: returns };
 
-  const isIn = ({ routes, dynamicFamilies, hasOtherRoutes = false }: SavedSettings) =>
-    hasOtherRoutes ||
-    dynamicFamilies.includes(familyOf(address)) ||
-    routes.some(({ prefix }) => isInPrefix(address, prefix));
-  return networkOutlook({ name: `a route to ${address}`, link, isIn }, node);
+  const ofAddress = own === undefined ? returns : await addressOutlook(own, node);
+  if (ofAddress.is !== 'returns') return { outlook: ofAddress, isAddressLost: true };
+  return { outlook: await networkOutlook(await routeTo(peer, hop, node), node) };
 }

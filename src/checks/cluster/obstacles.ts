@@ -18,7 +18,7 @@ import { examineResources, type Examined } from './resources/examine.ts';
 
 const timeout: Milliseconds = 2000;
 
-const nothing: Examined = { obstacles: [], choices: [], failCounts: [] };
+export const nothing: Examined = { obstacles: [], choices: [], failCounts: [] };
 
 export function unchecked(subject: string, error: unknown): Examined {
   logError(error);

@@ -1,11 +1,11 @@
 /** Asks firewalld for its zones as they run, and as they are on the disk. */
 import { savedSettingsOf } from '../../../outlook/network/network.ts';
 import { isInPrefix } from '../../../outlook/network/saved-settings.ts';
-import { askOwner, outputOf } from '../../../outlook/owners.ts';
+import { outputOf } from '../../../outlook/owners.ts';
 import { runsAtBoot } from '../../../outlook/units.ts';
 import { isUp } from '../../../systemd/systemd.ts';
 import type { BootNode } from '../boot-node.ts';
-import type { Firewall, Packet } from './packet.ts';
+import type { Firewall, Packet, Passage } from './packet.ts';
 
 const unit = 'firewalld.service';
 
@@ -18,25 +18,46 @@ export async function savedFirewalld(node: BootNode): Promise<Firewall | undefin
   if (!(await runsAtBoot(unit, node))) return undefined;
   const place = 'the permanent configuration of firewalld';
   const remedy = 'open it in the zone of the ring: firewall-cmd --permanent --add-service=high-availability';
-  return { place, remedy, wouldBlock: packet => wouldBlock(packet, node) };
-}
-
-async function wouldBlock(packet: Packet, node: BootNode): Promise<boolean | undefined> {
   const asking =
     (tool: Tool): Ask =>
     option =>
       node.once(`${tool} ${option}`, () => outputOf([tool, option], node));
-  const { zone } = (await savedSettingsOf(packet.link, node)) ?? {};
-  const isOpenThen = await isOpen(packet, zone, asking('firewall-offline-cmd')).catch(async (error: unknown) => {
-    // With a mistake in its files, firewalld starts with the zones of its package.
-    if ((await askOwner(['firewall-offline-cmd', '--check-config'], node)).exitCode !== 0) return false;
-    throw error;
-  });
-  if (isOpenThen) return false;
+  const saved = asking('firewall-offline-cmd');
+  const running = isUp(await node.unit(unit)) ? asking('firewall-cmd') : undefined;
+  return {
+    place,
+    remedy,
+    judge: async packet => judge(packet, (await savedSettingsOf(packet.link, node))?.zone, saved, running),
+    otherDifference: running ? await findUnsaved(saved, running) : 'all zones, because firewalld does not run now',
+  };
+}
 
-  const isOpenNow = !isUp(await node.unit(unit)) || (await isOpen(packet, undefined, asking('firewall-cmd')));
-  if (isOpenNow === isOpenThen || isOpenNow === false) return false;
-  return isOpenThen === undefined ? undefined : true;
+async function judge(packet: Packet, zone: string | undefined, saved: Ask, running: Ask | undefined): Promise<Passage> {
+  const isOpenThen = await isOpen(packet, zone, saved);
+  if (isOpenThen) return 'open';
+
+  const isOpenNow = running === undefined || (await isOpen(packet, undefined, running));
+  // firewalld accepts replies before it looks at any zone, so knet needs no open port.
+  if (packet.isSymmetric && !isOpenNow) return 'open';
+  if (isOpenThen === undefined || !isOpenNow) return 'unknown';
+  return packet.isSymmetric ? 'replies-only' : 'blocked';
+}
+
+async function listZones(ask: Ask): Promise<string[]> {
+  return (await ask('--list-all-zones')).split(/^(?=\S)/m);
+}
+
+const nameOf = (zone: string): string => zone.replace(/\s.*/s, '');
+
+/** Finds a service or a port beside those of the ring that somebody has opened without `--permanent`. */
+async function findUnsaved(saved: Ask, running: Ask): Promise<string | undefined> {
+  const openings = (zone: string): string[] =>
+    [...listIn(zone, 'services'), ...listIn(zone, 'ports')]
+      .filter(name => name !== 'high-availability' && !name.endsWith('/udp'))
+      .map(name => `${name} of the zone ${nameOf(zone)}`);
+  const [then, now] = await Promise.all([listZones(saved), listZones(running)]);
+  const kept = new Set(then.flatMap(openings));
+  return now.flatMap(openings).find(opening => !kept.has(opening));
 }
 
 /** Returns the words of a line such as `services: ssh http`. */
@@ -46,14 +67,16 @@ function listIn(block: string, key: string): string[] {
 
 /** A zone that names the source goes before that of the interface. */
 async function isOpen(packet: Packet, zoneOfManager: string | undefined, ask: Ask): Promise<boolean | undefined> {
-  const zones = (await ask('--list-all-zones')).split(/^(?=\S)/m);
-  const named = (name: string | undefined) => zones.find(zone => zone.split(/\s/)[0] === name);
+  const zones = await listZones(ask);
+  const named = (name: string | undefined) => zones.find(zone => nameOf(zone) === name);
   const bySource = zones.find(zone => listIn(zone, 'sources').some(source => isInPrefix(packet.peer, source)));
   const byLink = named(zoneOfManager) ?? zones.find(zone => listIn(zone, 'interfaces').includes(packet.link));
-  const zone = bySource ?? byLink ?? named((await ask('--get-default-zone')).trim()) ?? '';
+  const zone = bySource ?? byLink ?? named((await ask('--get-default-zone')).trim());
+  if (zone === undefined) return undefined;
 
   if (await opens(zone, packet, ask)) return true;
-  return zones.some(one => one.includes('ipset')) ? undefined : false;
+  // muster follows neither sets, hardware addresses, rates nor the priorities of rich rules.
+  return zones.some(text => /ipset|mac=|limit |priority=/.test(text)) ? undefined : false;
 }
 
 async function opens(zone: string, packet: Packet, ask: Ask): Promise<boolean> {
@@ -67,7 +90,7 @@ async function opens(zone: string, packet: Packet, ask: Ask): Promise<boolean> {
 
 /** `block` describes a zone or a service. */
 async function hasPort(block: string, packet: Packet, ask: Ask): Promise<boolean> {
-  const ports = [...listIn(block, 'ports'), ...listIn(block, 'source-ports')];
+  const ports = [...listIn(block, 'ports'), ...(packet.isSymmetric ? listIn(block, 'source-ports') : [])];
   if (ports.some(range => covers(range, packet)) || listIn(block, 'protocols').includes('udp')) return true;
 
   // Each question takes a third of a second, so the usual service comes first.

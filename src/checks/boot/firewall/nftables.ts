@@ -1,11 +1,12 @@
 /** Lets nft load the saved rules into an empty network namespace, and compares them with the running ones. */
 import { linksNow } from '../../../kinds/ip.ts';
-import { askOwner, outputOf } from '../../../outlook/owners.ts';
+import { askOwner, CannotKnowError, outputOf } from '../../../outlook/owners.ts';
 import { runsAtBoot } from '../../../outlook/units.ts';
 import type { BootNode } from '../boot-node.ts';
 import { readUnit, startCommandsOf } from '../needed-units.ts';
-import type { Firewall, Packet } from './packet.ts';
-import { passes, readRuleset, type Ruleset } from './ruleset.ts';
+import { findRestriction } from './difference.ts';
+import type { Firewall, Packet, Passage } from './packet.ts';
+import { passes, readRuleset, type Flow, type Ruleset } from './ruleset.ts';
 
 const unit = 'nftables.service';
 
@@ -14,14 +15,14 @@ const script = `file=$1; shift
 nft -f "$file" 2>/dev/null || { for link; do ip link add "$link" type veth || true; done; nft -f "$file"; } >&2
 nft --json list ruleset`;
 
-/** Returns undefined if the boot loads no rules. */
+/** Returns undefined if the boot loads no rule that may stop more than the running ones do. */
 export async function savedNftables(node: BootNode): Promise<Firewall | undefined> {
   if (!(await runsAtBoot(unit, node))) return undefined;
   const line = startCommandsOf(await readUnit(unit, node))
     .flat()
     .join(' ');
   const place = /(?:-f|--file|include) "?(\/[^\s"']+)/.exec(line)?.[1];
-  if (place === undefined) throw new Error(`muster cannot tell which file ${unit} loads`);
+  if (place === undefined) throw new CannotKnowError(`muster cannot tell which file ${unit} loads`);
   // nft loads all of a file or nothing, so one with a mistake closes no port.
   if (!(await node.files.entry(place)) || (await askOwner(['nft', '--check', '-f', place], node)).exitCode !== 0)
     return undefined;
@@ -31,20 +32,29 @@ export async function savedNftables(node: BootNode): Promise<Firewall | undefine
     outputOf(['unshare', '--net', 'sh', '-ec', script, 'sh', place, ...links], node).then(readRuleset),
     outputOf(['nft', '--json', 'list', 'ruleset'], node).then(readRuleset),
   ]);
+  if (findRestriction(saved, running, 'all') === undefined) return undefined;
   return {
     place,
     remedy: `add a rule for it to ${place}`,
-    wouldBlock: packet => Promise.resolve(compare(packet, saved, running)),
+    judge: packet => Promise.resolve(compare(packet, saved, running)),
+    otherDifference: findRestriction(saved, running, 'beside-the-ring'),
   };
 }
 
-function compare(packet: Packet, saved: Ruleset, running: Ruleset): boolean | undefined {
-  const flows = (['input', 'output'] as const).flatMap(hook =>
-    (['new', 'established'] as const).map(state => ({ ...packet, hook, state })),
-  );
-  const answers = flows.map(flow => [passes(flow, running), passes(flow, saved)] as const);
-  if (answers.some(([now, then]) => now !== false && then === false)) return true;
-  // Rules that muster cannot follow are proven as long as they run.
-  const isLoaded = saved.rules.every(rule => running.rules.some(({ text }) => text === rule.text));
-  return isLoaded || answers.every(([now, then]) => now === false || then) ? false : undefined;
+function compare(packet: Packet, saved: Ruleset, running: Ruleset): Passage {
+  const [now, then] = [passageThrough(running, packet), passageThrough(saved, packet)];
+  // The peer is a member, so either muster misreads these rules, or this ring is not the one that works.
+  if (now === 'blocked') return 'unknown';
+  return now === 'replies-only' && then === now ? 'open' : then;
+}
+
+function passageThrough(ruleset: Ruleset, packet: Packet): Passage {
+  const bothWays = (state: Flow['state']): (boolean | undefined)[] =>
+    (['input', 'output'] as const).map(hook => passes({ ...packet, hook, state }, ruleset));
+  const first = bothWays('new');
+  const later = packet.isSymmetric ? bothWays('established') : first;
+  // Both ends of knet keep sending, so it is enough that one of them may begin.
+  if (later.includes(false) || first.every(answer => answer === false)) return 'blocked';
+  if ([...first, ...later].includes(undefined)) return 'unknown';
+  return first.includes(false) ? 'replies-only' : 'open';
 }

@@ -1,17 +1,21 @@
-/** A UDP packet of corosync between this node and a peer. Both use the same port. */
+/** A UDP packet of corosync between this node and a peer. */
 export interface Packet {
   readonly link: string;
   readonly own: string;
   readonly peer: string;
   readonly port: number;
+  /** True for knet, which also sends from that port. A firewall then takes the peer's packets for replies. */
+  readonly isSymmetric: boolean;
 }
 
-/** Whether the saved rules stop a packet that the running ones let pass. It is undefined if muster cannot tell. */
-export type WouldBlock = (packet: Packet) => Promise<boolean | undefined>;
+/** What the saved rules do to a packet. `replies-only` closes a port that is open now, but lets knet in. */
+export type Passage = 'open' | 'replies-only' | 'unknown' | 'blocked';
 
 export interface Firewall {
   /** Where the saved rules are, worded for a message. */
   readonly place: string;
   readonly remedy: string;
-  readonly wouldBlock: WouldBlock;
+  readonly judge: (packet: Packet) => Promise<Passage>;
+  /** Names a difference from the running rules that may stop other traffic, such as that of resources. */
+  readonly otherDifference: string | undefined;
 }

@@ -17,28 +17,30 @@ interface Compound {
 interface Statement {
   readonly match?: { readonly op: string; readonly left: Compound; readonly right: Term };
   readonly vmap?: { readonly key: Compound; readonly data: { readonly set?: readonly (readonly [Term, Statement])[] } };
+  readonly limit?: object;
   readonly jump?: { readonly target: string };
   readonly goto?: { readonly target: string };
 }
 
-type Placed = Readonly<Record<'family' | 'table', string>>;
-type Chain = Placed & { readonly name: string; readonly hook?: string; readonly policy?: string };
-type Rule = Placed & { readonly chain: string; readonly expr: readonly Statement[] };
+export type Placed = Readonly<Record<'family' | 'table', string>>;
+export type Chain = Placed & { readonly name: string; readonly hook?: string; readonly policy?: string };
+export type Rule = Placed & { readonly chain: string; readonly expr: readonly Statement[] };
 type NamedSet = Placed & { readonly name: string; readonly elem?: Term[] };
 
 export interface Ruleset {
   readonly chains: readonly Chain[];
-  readonly rules: readonly (Rule & { readonly text: string })[];
+  readonly rules: readonly Rule[];
   readonly sets: readonly NamedSet[];
 }
 
 export function readRuleset(json: string): Ruleset {
-  const { nftables } = JSON.parse(json) as { nftables: readonly { chain?: Chain; rule?: Rule; set?: NamedSet }[] };
-  const textOf = ({ chain, expr }: Rule) => JSON.stringify([chain, expr.filter(one => !('counter' in one))]);
+  const { nftables } = JSON.parse(json) as {
+    nftables: readonly { chain?: Chain; rule?: Rule; set?: NamedSet; map?: NamedSet }[];
+  };
   return {
     chains: nftables.flatMap(({ chain }) => chain ?? []),
-    rules: nftables.flatMap(({ rule }) => (rule ? { ...rule, text: textOf(rule) } : [])),
-    sets: nftables.flatMap(({ set }) => set ?? []),
+    rules: nftables.flatMap(({ rule }) => rule ?? []),
+    sets: nftables.flatMap(({ set, map }) => set ?? map ?? []),
   };
 }
 
@@ -56,50 +58,60 @@ export function passes(flow: Flow, { chains, rules, sets }: Ruleset): Answer {
   const bases = chains.filter(
     ({ hook = '', family }) => hooks.includes(hook) && ['inet', familyOf(flow)].includes(family),
   );
-  const verdicts = bases.map(base => {
+  const ends = bases.map(base => {
     const isBeside = ({ family, table }: Placed) => family === base.family && table === base.table;
-    const verdict = followChain(base.name, { ...flow, rules: rules.filter(isBeside), sets: sets.filter(isBeside) });
-    return verdict === 'return' ? base.policy : verdict;
+    const possible = followChain(base.name, { ...flow, rules: rules.filter(isBeside), sets: sets.filter(isBeside) });
+    return possible.map(verdict => (verdict === 'return' ? base.policy : verdict));
   });
-  if (verdicts.includes('drop')) return false;
-  return verdicts.includes('unknown') ? undefined : true;
+  if (ends.some(possible => possible.every(verdict => verdict === 'drop'))) return false;
+  return ends.flat().every(verdict => verdict === 'accept') ? true : undefined;
 }
 
-function followChain(name: string, walk: Walk): Verdict {
+/** Returns every possible verdict, because a rule with an unknown term may or may not apply. */
+function followChain(name: string, walk: Walk): Verdict[] {
+  const possible = new Set<Verdict>();
   for (const { expr } of walk.rules.filter(({ chain }) => chain === name)) {
-    const answers = expr.map(({ match }) => match === undefined || matches(match, walk));
-    if (answers.includes(false)) continue;
-    const verdict = expr.map(statement => verdictOf(statement, walk)).find(one => one !== 'next');
-    if (verdict !== undefined) return answers.includes(undefined) ? 'unknown' : verdict;
+    for (const verdict of followRule(expr, walk)) possible.add(verdict);
+    const goesOn = possible.delete('next');
+    if (!goesOn) return [...possible];
   }
-  return 'return';
+  return [...possible, 'return'];
+}
+
+function followRule([statement, ...rest]: readonly Statement[], walk: Walk): Verdict[] {
+  if (statement === undefined) return ['next'];
+  const { match, limit } = statement;
+  if (!match && !limit)
+    return verdictsOf(statement, walk).flatMap(verdict => (verdict === 'next' ? followRule(rest, walk) : verdict));
+
+  // muster does not know the rate of the packets, so a limit gives no answer.
+  const applies = match && matches(match, walk);
+  if (applies === false) return ['next'];
+  return applies ? followRule(rest, walk) : ['next', ...followRule(rest, walk)];
 }
 
 const verdicts: Readonly<Partial<Record<string, Verdict>>> = {
   ...{ accept: 'accept', drop: 'drop', reject: 'drop', return: 'return' },
-  ...{ match: 'next', counter: 'next', log: 'next', limit: 'next', continue: 'next' },
+  ...{ counter: 'next', log: 'next', continue: 'next' },
 };
 
-function verdictOf(statement: Statement, walk: Walk): Verdict {
+function verdictsOf(statement: Statement, walk: Walk): Verdict[] {
   const { jump, goto, vmap } = statement;
   if (goto) return followChain(goto.target, walk);
-  if (jump) {
-    const verdict = followChain(jump.target, walk);
-    return verdict === 'return' ? 'next' : verdict;
-  }
-  if (!vmap?.data.set) return verdicts[Object.keys(statement)[0] ?? ''] ?? 'unknown';
+  if (jump) return followChain(jump.target, walk).map(verdict => (verdict === 'return' ? 'next' : verdict));
+  if (!vmap?.data.set) return [verdicts[Object.keys(statement)[0] ?? ''] ?? 'unknown'];
 
   for (const [right, then] of vmap.data.set) {
     const answer = matches({ op: '==', left: vmap.key, right }, walk);
-    if (answer !== false) return answer ? verdictOf(then, walk) : 'unknown';
+    if (answer !== false) return answer ? verdictsOf(then, walk) : ['unknown'];
   }
-  return 'next';
+  return ['next'];
 }
 
 function matches({ op, left, right }: NonNullable<Statement['match']>, walk: Walk): Answer {
   // A term about another protocol never matches, even inside a mask or a concatenation.
   const protocols = JSON.stringify(left).match(/(?<="protocol":")\w+/g) ?? [];
-  if (protocols.some(one => !['udp', 'th', 'ether', familyOf(walk)].includes(one))) return false;
+  if (protocols.some(name => !['udp', 'th', 'ether', familyOf(walk)].includes(name))) return false;
 
   const value = valueOf(left, walk);
   if (value === undefined || !['==', '!=', 'in'].includes(op)) return undefined;
@@ -109,7 +121,8 @@ function matches({ op, left, right }: NonNullable<Statement['match']>, walk: Wal
 
 function valueOf({ payload, meta, ct }: Compound, walk: Walk): string | number | undefined {
   const { hook, link, own, peer, port, state } = walk;
-  if (ct) return { state, status: 'confirmed' }[ct.key];
+  if (ct) return ct.key === 'state' ? state : undefined;
+  if (payload?.field === 'sport' && !walk.isSymmetric) return undefined;
   if (payload?.protocol === 'ether') return undefined;
   const [saddr, daddr, iif, oif] = hook === 'input' ? [peer, own, link, ''] : [own, peer, '', link];
   const values: Readonly<Record<string, string | number>> = {
@@ -122,7 +135,7 @@ function valueOf({ payload, meta, ct }: Compound, walk: Walk): string | number |
 function contains(term: Term, value: string | number, walk: Walk): Answer {
   if (typeof term !== 'object') return equals(term, value, walk);
   if (Array.isArray(term)) {
-    const answers = term.map(one => contains(one, value, walk));
+    const answers = term.map(element => contains(element, value, walk));
     return answers.includes(true) || (answers.includes(undefined) ? undefined : false);
   }
   if (term.prefix) return isInPrefix(String(value), `${term.prefix.addr}/${term.prefix.len}`);

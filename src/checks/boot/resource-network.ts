@@ -1,0 +1,103 @@
+/**
+ * Checks that the next boot sets up the interfaces and routes that resources use now. It raises no alarm, because a
+ * script or a routing daemon may set up what the network manager does not.
+ */
+import type { Resource } from '../../cluster/cib.ts';
+import { knownAddresses } from '../../cluster/host-names.ts';
+import { isInNetwork, linksNow } from '../../kinds/ip.ts';
+import { canonicalAddress } from '../../lib/ip-address.ts';
+import { judgeSettings, networkOutlook, savedSettingsOf, type NetworkThing } from '../../outlook/network/network.ts';
+import { isInPrefix, isUnchangedSinceStart } from '../../outlook/network/saved-settings.ts';
+import { clusterProvides, type Provided } from '../cluster-provides.ts';
+import { cannotKnow, combine, notApplicable, passed, passedWithLimit, type Outcome } from '../outcome.ts';
+import { seenBy, type BootNode } from './boot-node.ts';
+import { nextHopTo, routeTo } from './routes.ts';
+
+export async function checkResourceNetwork(node: BootNode): Promise<Outcome> {
+  const provided = clusterProvides(await node.cib()).filter(({ by }) => !by.isDisabled);
+  const parts = provided.flatMap(({ by }) => [
+    checkInterface(by, provided, node),
+    ...targetsOf(by).map(host => checkTarget(host, by, provided, node)),
+  ]);
+  const outcomes = await Promise.all(parts);
+  // One lost card would otherwise be named once for each of its floating addresses.
+  return outcomes.find(({ status }) => status !== 'passed') ?? combine([...new Set(outcomes)]);
+}
+
+const unread = passedWithLimit('networks of resources whose settings it cannot read');
+const unresolved = passedWithLimit('routes to hosts that only DNS knows');
+
+function targetsOf({ agent, parameters }: Resource): string[] {
+  if (/:pingd?$/.test(agent)) return parameters.get('host_list')?.match(/\S+/g) ?? [];
+  if (agent.startsWith('stonith:')) return ['ip', 'ipaddr'].flatMap(name => parameters.get(name) ?? []);
+  return [];
+}
+
+async function checkInterface(resource: Resource, provided: readonly Provided[], node: BootNode): Promise<Outcome> {
+  const { id, agent, parameters } = resource;
+  if (!/:(IPaddr2?|IPv6addr|ethmonitor)$/.test(agent)) return notApplicable;
+  const [card = ''] = (parameters.get('nic') ?? parameters.get('interface') ?? '').split(':');
+  const floating = canonicalAddress(parameters.get('ip') ?? parameters.get('ipv6addr') ?? '');
+  const link = card || (floating && (await findLinkBeside(floating, provided, node)));
+  if (!link || !(await isOfBoot(link, provided, node))) return notApplicable;
+
+  const saved = await savedSettingsOf(link, node);
+  if (floating !== undefined && saved?.addresses.includes(floating))
+    return cannotKnow(`${id}: its address ${floating} is also in ${saved.place}, so two nodes may get it`);
+  // Unless it is told both, the agent takes the card and the mask from the route to its network.
+  const needsOnlyCard = floating === undefined || (card !== '' && parameters.has('cidr_netmask'));
+  if (needsOnlyCard) return judge(id, { name: link, link, isIn: () => true }, node);
+  const route = await routeTo(floating, { link, via: undefined }, node);
+  return judge(id, { ...route, name: `the network of ${floating}` }, node);
+}
+
+async function checkTarget(
+  host: string,
+  { id }: Resource,
+  provided: readonly Provided[],
+  node: BootNode,
+): Promise<Outcome> {
+  const [address] = knownAddresses(host, (await node.files.read('/etc/hosts')) ?? '');
+  if (address === undefined) return unresolved;
+  const hop = await nextHopTo(address, node);
+  if (hop === undefined || !(await isOfBoot(hop.link, provided, node))) return notApplicable;
+  if (provided.some(({ by }) => setsRouteTo(address, by))) return notApplicable;
+
+  const route = await routeTo(address, hop, node);
+  const entry = node.config.prerequisites.find(({ spec }) => spec.kind === 'ping' && spec.settings.ping === host);
+  const isProvedByBoot = entry !== undefined && (await networkOutlook(route, seenBy(entry, node))).is === 'returns';
+  return isProvedByBoot ? passed : judge(id, route, node);
+}
+
+function setsRouteTo(address: string, { agent, parameters }: Resource): boolean {
+  const destination = parameters.get('destination') ?? '';
+  return agent.endsWith(':Route') && (destination === 'default' || isInPrefix(address, destination));
+}
+
+/** Finds the interface that has an address of the node's own in the network of a floating one. */
+async function findLinkBeside(
+  floating: string,
+  provided: readonly Provided[],
+  node: BootNode,
+): Promise<string | undefined> {
+  const ofCluster = new Set(provided.flatMap(({ addresses }) => addresses));
+  return (await linksNow(node)).find(({ addresses }) =>
+    addresses.some(address => !ofCluster.has(address.local) && isInNetwork(address, floating)),
+  )?.name;
+}
+
+/** True if the interface is here now, and neither the kernel nor a resource makes it. */
+async function isOfBoot(link: string, provided: readonly Provided[], node: BootNode): Promise<boolean> {
+  if (link === 'lo' || provided.some(({ links }) => links.includes(link))) return false;
+  return (await linksNow(node)).some(({ name }) => name === link);
+}
+
+async function judge(id: string, thing: NetworkThing, node: BootNode): Promise<Outcome> {
+  const saved = await savedSettingsOf(thing.link, node);
+  if (saved === undefined) return unread;
+  // muster cannot read these settings, but they are those with which this boot has set the interface up.
+  const isUnread = saved.doubt !== undefined && saved.obstacle === undefined;
+  if (isUnread && (await isUnchangedSinceStart(saved.folders, saved.manager, node))) return unread;
+  const judgement = await judgeSettings(thing, saved, node);
+  return judgement.is === 'saved' ? passed : cannotKnow(`${id}: ${judgement.reason}`);
+}
