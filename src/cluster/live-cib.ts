@@ -32,6 +32,8 @@ export interface LiveCib extends Constraints {
   readonly heldTickets: ReadonlySet<string>;
   /** The names of the node attributes that last through a reboot. */
   readonly permanentAttributes: ReadonlySet<string>;
+  /** Maps each node attribute that a ping or ethmonitor resource sets to the id of that resource. */
+  readonly measuredAttributes: ReadonlyMap<string, string>;
   /** The nodes whose standby lasts only until their next boot. */
   readonly inStandbyUntilReboot: ReadonlySet<string>;
   /**
@@ -84,6 +86,7 @@ export function readLiveCib(text: string): LiveCib | undefined {
     withUtilization: valuesOf('id', resources.filter(hasUtilization)),
     heldTickets: valuesOf('id', named(all, 'ticket_state').filter(isHeld)),
     permanentAttributes: valuesOf('name', named(named(all, 'nodes').flatMap(elementsWithin), 'nvpair')),
+    measuredAttributes: new Map(resources.flatMap(attributeMeasuredBy)),
     inStandbyUntilReboot: valuesOf('uname', nodes.filter(hasTransientStandby)),
     failedProbes: operations.flatMap(asFailedProbe),
     failedStarts: operations.flatMap(asFailedStart),
@@ -104,6 +107,14 @@ export async function isDcIdle(dc: string, { commands }: Tools, signal: AbortSig
 
 function valuesOf(attribute: string, elements: readonly Element[]): Set<string> {
   return new Set(elements.map(each => each.get(attribute)));
+}
+
+function attributeMeasuredBy(resource: Element): [attribute: string, resource: string][] {
+  const type = resource.get('type');
+  if (!['ping', 'pingd', 'ethmonitor'].includes(type)) return [];
+  const parameters = pairs(named(resource.children, 'instance_attributes'));
+  const byDefault = type === 'ethmonitor' ? `ethmonitor-${parameters.get('interface') ?? ''}` : 'pingd';
+  return [[parameters.get('name') ?? byDefault, resource.get('id')]];
 }
 
 function hasUtilization({ children }: Element): boolean {

@@ -9,7 +9,7 @@ import type { Obstacle } from '../../../messages/findings.ts';
 import type { Ports } from '../../../ports.ts';
 import { completeUnitName } from '../../../systemd/unit-name.ts';
 import { configuredChoices, shownChoices, type Choice } from './choices.ts';
-import { outagesOf, type Moment } from './outages.ts';
+import { isSettled, outagesOf, type Moment } from './outages.ts';
 import { lacksPrimary, stoppedOf, stuckOn, wholeResources, type WholeResource } from './resource-list.ts';
 import { sceneOf, type Scene } from './scene.ts';
 import { onceFenced, peersOut, runningElsewhere, shareOf, showsTroubleOn, type MissingUnits } from './share.ts';
@@ -80,7 +80,8 @@ interface Here extends Moment {
 }
 
 export function obstaclesOf(scene: Scene, here: Here): Obstacle[] {
-  return [...outagesOf(scene, here), ...shareOf(here.node, scene, here.missingUnits), ...peersOut(scene)];
+  const share = shareOf(here.node, scene, here.missingUnits, here.isIdle && isSettled(scene, here.now));
+  return [...outagesOf(scene, here), ...share, ...peersOut(scene)];
 }
 
 function showsProblem(view: CrmView, node: string): boolean {

@@ -72,9 +72,13 @@ const siteAttributes = ['#cluster-name', '#site-name'];
 function bansOn(node: string, resource: WholeResource, { bans, cib }: Scene): Exclusion[] {
   const here = factsOf(resource, bans).filter(ban => ban.node === node);
   return here.flatMap(ban => {
-    const location = locationsOf(resource, cib).find(({ id, ruleIds }) => id === ban.id || ruleIds.includes(ban.id));
+    const location = locationOfBan(ban.id, resource, cib);
     return location ? [{ node, by: kindOf(location, cib), location, resource: ban.resource }] : [];
   });
+}
+
+export function locationOfBan(banId: string, resource: WholeResource, cib: LiveCib): Location | undefined {
+  return locationsOf(resource, cib).find(({ id, ruleIds }) => id === banId || ruleIds.includes(banId));
 }
 
 function locationsOf(resource: WholeResource, { locations }: LiveCib): Location[] {

@@ -91,7 +91,7 @@ function servesAnything({ resources, cib, byName }: Scene): boolean {
   return running.some(one => !isAddress(one) && !helpers.has(one));
 }
 
-function isSettled({ resources, cib }: Scene, now: Milliseconds): boolean {
+export function isSettled({ resources, cib }: Scene, now: Milliseconds): boolean {
   const clones = resources.filter(one => !one.runsNowhere && isCloned(one));
   const starts = clones.flatMap(({ names }) => names.flatMap(name => cib.startedAt.get(name) ?? []));
   return starts.every(at => Math.abs(now - at) > settlesWithin);

@@ -214,7 +214,7 @@ function withoutNode(resource: WholeResource, exclusions: readonly Exclusion[]):
         'resource-banned',
         message,
         ['remove it', `pcs resource clear ${shellQuote(first.resource)}`],
-        'always',
+        'idle',
       );
     }
     case 'rule': {

@@ -6,6 +6,7 @@ import type { Obstacle } from '../../../messages/findings.ts';
 import type { UnitState } from '../../../systemd/systemd.ts';
 import { isInStandby } from './cluster-wide.ts';
 import { barringFailure, exclusionOf, isLasting } from './exclusions.ts';
+import { mayHaveMeasuredBan, measuredBans } from './measured-bans.ts';
 import { failed, repairHealth } from './reasons.ts';
 import { isActiveOn, serviceNames, type WholeResource } from './resource-list.ts';
 import { primariesOf, type Reason, type Scene } from './scene.ts';
@@ -24,18 +25,20 @@ export function runningElsewhere(node: string, resources: readonly WholeResource
 
 /** True if crm_mon shows any sign that this node cannot do its share. Only then is the CIB worth reading. */
 export function showsTroubleOn(node: string, view: CrmView): boolean {
-  if (view.withFailedProbe.includes(node)) return true;
+  if (view.withFailedProbe.includes(node) || mayHaveMeasuredBan(node, view)) return true;
   if (view.nodes.some(({ name, health, standby_onfail }) => name === node && (health === 'red' || standby_onfail)))
     return true;
   if (view.failCounts.some(one => one.node === node && one.isAtThreshold)) return true;
   return view.failures.some(one => one.node === node && (one.isHard || one.action === 'start'));
 }
 
-export function shareOf(node: string, scene: Scene, missingUnits: MissingUnits): Obstacle[] {
+export function shareOf(node: string, scene: Scene, missingUnits: MissingUnits, isSettled: boolean): Obstacle[] {
   const host = scene.hosts.find(({ name, online }) => name === node && online);
   if (host === undefined) return [];
 
-  const wanted = runningElsewhere(node, scene.resources).filter(one => isMeantFor(host, one, scene));
+  const running = scene.resources.filter(resource => !resource.runsNowhere && !resource.isDisabled);
+  const meant = running.filter(resource => isMeantFor(host, resource, scene));
+  const wanted = runningElsewhere(node, meant);
   const barred = wanted.flatMap((resource): Obstacle[] => {
     const words = whyNotHere(resource, host, scene, missingUnits);
     if (words === undefined) return [];
@@ -45,7 +48,7 @@ export function shareOf(node: string, scene: Scene, missingUnits: MissingUnits):
       { code: 'resource-not-here', ...warning, effect, message, remedy, command, notHere: serviceNames([resource]) },
     ];
   });
-  return [...unhealthy(host, wanted, scene), ...barred];
+  return [...unhealthy(host, wanted, scene), ...barred, ...measuredBans(host, meant, scene, isSettled)];
 }
 
 /** False if the configuration keeps the resource from this node, or one that it must run with. */
