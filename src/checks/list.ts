@@ -7,6 +7,7 @@ import type { Ports } from '../ports.ts';
 import { checkAgents, checkBans } from './boot/agents.ts';
 import type { BootNode } from './boot/boot-node.ts';
 import { checkCibAccess, checkCorosyncOptions, checkLibraries, checkStartState } from './boot/daemons.ts';
+import { checkResourceUnits, checkSecondStarts } from './boot/enabled-resources.ts';
 import { checkFirewall } from './boot/firewall/firewall.ts';
 import { checkFstab } from './boot/fstab.ts';
 import { checkChanges } from './boot/good-start.ts';
@@ -20,7 +21,7 @@ import { checkRequirements, checkUnitSettings } from './boot/unit-settings.ts';
 import { examineCluster, examineDisk, examineRemoteNode } from './cluster/obstacles.ts';
 import type { Examined } from './cluster/resources/examine.ts';
 import { checkBoundServices } from './file/bound-services.ts';
-import { checkResourceCircles, checkResourceUnits, checkStartedWithDaemons } from './file/circular.ts';
+import { checkResourceCircles, checkStartedWithDaemons } from './file/circular.ts';
 import {
   checkGap,
   checkIscsiLogin,
@@ -184,6 +185,7 @@ export const checks: readonly Row[] = [
   { cost: 'dear', predicts: checkAgents, subject: 'the software of the resources' },
   { cost: 'dear', predicts: checkBans, subject: 'bans from this node' },
   { cost: 'dear', predicts: checkSharedStorage, subject: 'storage that the boot takes from the cluster' },
+  { cost: 'dear', predicts: checkSecondStarts, subject: 'resources that the boot starts' },
 
   // Compare what runs with what is saved.
   { cost: 'dear', predicts: ifConfParses(checkRingSettings), subject: 'the settings of the running corosync' },

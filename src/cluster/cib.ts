@@ -23,6 +23,8 @@ export interface Resource {
   readonly isCloned: boolean;
   /** True if somebody has disabled the resource, its group, its clone, or a resource before it in its group. */
   readonly isDisabled: boolean;
+  /** Set for a bundle and the resource in it, whose software is in an image. */
+  readonly isInBundle?: true;
 }
 
 export interface Cib {
@@ -50,11 +52,12 @@ export async function readCib(files: Pick<Files, 'read'>): Promise<Cib | undefin
   const templates = new Map(named(all, 'template').map(each => [each.get('id'), each]));
   const inClones = named(all, 'clone', 'master', 'bundle').flatMap(elementsWithin);
   const cloned = new Set(inClones.map(each => each.get('id')));
+  const bundled = new Set(named(all, 'bundle').flatMap(primitivesIn));
   const isOffByDefault = isStopped(named(all, 'rsc_defaults')[0]) ?? false;
   const tops = named(all, 'resources').flatMap(({ children }) => children);
   const disabled = new Set(tops.flatMap(top => disabledIn(top, isOffByDefault)));
 
-  const primitives = named(all, 'primitive').map(own => {
+  const primitives = named(all, 'primitive').map((own): Resource => {
     // A resource may refer to a `<template>` in the CIB, which supplies the agent and parameters that the resource
     // leaves out.
     const template = templates.get(own.get('template')) ?? own;
@@ -67,6 +70,7 @@ export async function readCib(files: Pick<Files, 'read'>): Promise<Cib | undefin
       parameters,
       isCloned: cloned.has(own.get('id')),
       isDisabled: disabled.has(own.get('id')),
+      ...(bundled.has(own.get('id')) && { isInBundle: true }),
     };
   });
 
@@ -89,7 +93,14 @@ function containersOf(bundle: Element): Resource[] {
   const parameters = new Map(
     mappings.map(each => [each.get('id'), each.get('source-dir') || each.get('source-dir-root')]),
   );
-  return agents.map(agent => ({ id: bundle.get('id'), agent, parameters, isCloned: true, isDisabled }));
+  return agents.map(agent => ({
+    id: bundle.get('id'),
+    agent,
+    parameters,
+    isCloned: true,
+    isDisabled,
+    isInBundle: true,
+  }));
 }
 
 /** True if the element's `target-role` is `Stopped`. Returns undefined if it sets no `target-role` itself. */

@@ -255,7 +255,7 @@ export const findings = {
   ),
   'resource-enabled': finding(
     { warning: '', note: 'for a clone' },
-    'A unit is a resource of the cluster, and systemd also starts it at boot. If it already runs on another node, pacemaker by default stops both and starts one again.',
+    'A unit is a resource of the cluster or runs the same program, and systemd also starts it at boot. If it already runs on another node, pacemaker by default stops both and starts one again.',
     'Disable the unit on all nodes with the command in the finding. This does not stop it.',
   ),
   'risky-guess': warning(
@@ -359,7 +359,7 @@ export const findings = {
     'Open the port in the saved rules. With firewalld, run `firewall-cmd --permanent --add-service=high-availability`.',
   ),
   'resource-not-installed': warning(
-    'The agent of a resource is missing on this node, or says that its software is. Pacemaker notices that only at its next probe.',
+    'The agent of a resource or fence device is missing on this node, or a file that the agent needs. Pacemaker notices that only at its next probe.',
     'Install it. If the resource is never meant to run here, say so with a location constraint.',
   ),
   'boot-takes-storage': warning(
@@ -474,8 +474,8 @@ export const findings = {
     'Stop it by hand on that node, and then run `pcs resource cleanup NAME`.',
   ),
   'resource-not-here': warning(
-    'A resource runs on another node, but this node could not take it over. It has failed here, or its agent, software or unit is missing.',
-    'Fix the error, and then run `pcs resource cleanup NAME`. If the resource is never meant to run here, say so with a location constraint.',
+    'A resource runs on another node, but this node could not take it over. It has failed here, or its agent, software or unit is missing. Or a rule keeps it away, because a ping or ethmonitor resource has lost the network.',
+    'Fix the error. After a failure, run `pcs resource cleanup NAME`. If the resource is never meant to run here, say so with a location constraint.',
   ),
   'dependency-missing': warning(
     'A resource that may run here needs a mount or a service from outside the cluster. The boot starts that unit, but it is not up now.',

@@ -1,120 +1,145 @@
 /** Checks whether this node could run its resources after a reboot, when Pacemaker probes each of them again. */
-import { cibPath, type Resource } from '../../cluster/cib.ts';
-import { logErrorAndUse } from '../../lib/debug-log.ts';
-import { shellQuote } from '../../lib/shell.ts';
-import { askOwner } from '../../outlook/owners.ts';
-import { clusterProvides } from '../cluster-provides.ts';
-import { findNeeds } from '../cluster/needs/find-needs.ts';
-import { isMissing, labelOf } from '../cluster/needs/need.ts';
-import { askScene, type LocalScene } from '../cluster/resources/ask-scene.ts';
-import { isInStandby } from '../cluster/resources/cluster-wide.ts';
-import { isMeantFor } from '../cluster/resources/share.ts';
-import { alarm, withoutResource, type Doubt, type Result } from '../result.ts';
+import { cibPath, unitsOfResource, type Resource } from '../../cluster/cib.ts';
+import { logError } from '../../lib/debug-log.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
+import { cachedDaily } from '../../outlook/daily-cache.ts';
+import { firstLineOf } from '../../outlook/owners.ts';
+import { searchPath } from '../../ports.ts';
+import { isActiveOn } from '../cluster/resources/resource-list.ts';
+import {
+  asPart,
+  cannotKnow,
+  combine,
+  noAnswer,
+  notApplicable,
+  passed,
+  passedWithLimit,
+  unfinished,
+  type Outcome,
+} from '../outcome.ts';
+import { judgeAnswer, notInstalledAlarm } from './agent-answer.ts';
+import { agentPaths, isUsableAgent } from './agent-files.ts';
+import { hasSandboxFailed, inSandbox } from './agent-sandbox.ts';
 import type { BootNode } from './boot-node.ts';
-import { isExecutable, neededUnits, type NeededUnit } from './needed-units.ts';
-import { providerOf } from './shared-storage.ts';
+import { comesLater, comesWithResource, pathParameters, resourceAlarm } from './missing-paths.ts';
+import { acceptsResources, clusterOf, resourcesForThisNode } from './placement.ts';
 
-/** Returns undefined if the cluster is down here, or has no resources. */
-function clusterOf(node: BootNode): Promise<LocalScene | undefined> {
-  return node.once('cluster', async () => {
-    const { ports, signal } = node;
-    if (!(await node.cib())?.resources.length || !node.isClusterUp) return undefined;
-    const cluster = await askScene(ports, signal);
-    if (cluster === undefined) throw new Error('pacemaker does not answer');
-    return cluster;
-  });
+const workers = 4;
+const mostResourcesPerAgent = 4;
+/** One agent gets this share of the check's time. That stays under the 20 s after which crm_resource gives up. */
+const agentShare = 0.6;
+
+class InterruptedError extends Error {}
+
+export async function checkAgents(node: BootNode): Promise<Outcome> {
+  const deadline = node.ports.clock.now() + node.patience;
+  // The checks of units cover systemd's class, and the connection to a remote node is built into Pacemaker.
+  const resources = (await resourcesForThisNode(node)).filter(
+    ({ agent }) => !/^systemd:|^ocf:pacemaker:remote$/.test(agent),
+  );
+
+  const outcomes: Outcome[] = [];
+  const toValidate: Resource[] = [];
+  for (const [agent, own] of Map.groupBy(resources, resource => resource.agent)) {
+    const distinct = withDistinctPaths(own);
+    const missing = own[0] && (await judgeMissingAgent(own[0], node));
+    if (missing) outcomes.push(asPart(agent, missing));
+    if (missing || !agent.startsWith('ocf:')) continue;
+    toValidate.push(...distinct.slice(0, mostResourcesPerAgent));
+    if (distinct.length > mostResourcesPerAgent)
+      outcomes.push(passedWithLimit(`more than ${mostResourcesPerAgent} resources of ${agent}`));
+  }
+  return combine([...outcomes, ...(await validateAll(toValidate, deadline, node))]);
 }
 
-/** Returns the resources that run, and that the configuration lets this node take over. */
-async function resourcesForThisNode(node: BootNode): Promise<Resource[]> {
-  const { scene, name } = (await clusterOf(node)) ?? {};
-  const host = scene?.hosts.find(one => one.name === name);
-  // A node that only votes stays in standby, and has none of the software.
-  if (scene === undefined || host === undefined || isInStandby(host)) return [];
-  const onHosts = scene.resources.filter(({ instances }) => instances.every(({ replica }) => replica === undefined));
-  const wanted = new Set(onHosts.filter(one => !one.runsNowhere && isMeantFor(host, one, scene)).map(({ id }) => id));
-  return (await node.cib())?.resources.filter(({ id }) => wanted.has(id)) ?? [];
+/** Resources of one agent that name the same files need the same software. */
+function withDistinctPaths(resources: readonly Resource[]): Resource[] {
+  const groups = Map.groupBy(resources, resource => pathParameters(resource).join());
+  return [...groups.values()].flatMap(group => group.slice(0, 1));
 }
 
-/** Returns the needed units without those of resources that belong elsewhere. */
-export async function unitsForThisNode(node: BootNode): Promise<NeededUnit[]> {
-  const [units, resources] = await Promise.all([
-    neededUnits(node),
-    resourcesForThisNode(node).catch(logErrorAndUse([])),
-  ]);
-  return units.filter(({ resource }) => resource === undefined || resources.some(({ id }) => id === resource));
+/** Returns undefined if the agent is there. */
+async function judgeMissingAgent(resource: Resource, node: BootNode): Promise<Outcome | undefined> {
+  const { id, agent } = resource;
+  const paths = agentPaths(agent);
+  const [usual] = paths;
+  if (usual === undefined) return cannotKnow(`muster does not know where the agent of ${id} (${agent}) belongs`);
+  for (const path of paths) if (await isUsableAgent(path, node)) return undefined;
+
+  const [unit] = agent.startsWith('service:') ? unitsOfResource(resource) : [];
+  if (unit !== undefined && (await node.unit(unit)).loadState === 'loaded') return undefined;
+  if (await comesWithResource(usual, id, node)) return comesLater(id);
+  const remedy = `install ${unit ?? usual}, as on the other nodes`;
+  return resourceAlarm(notInstalledAlarm(resource, 'the agent is missing or not executable', remedy), node);
 }
 
-const notInstalled = 5;
-
-/** Asks each agent once, because its resources share its software. */
-export async function checkAgents(node: BootNode): Promise<Result[]> {
-  const ofAgents = (await resourcesForThisNode(node)).filter(({ agent }) => /^ocf:(?!pacemaker:remote$)/.test(agent));
-  const queue = new Map(ofAgents.toReversed().map(one => [one.agent, one])).values();
-  const found: Result[] = [];
-  const worker = async () => {
-    for (const resource of queue) found.push(...(await validate(resource, node)));
+async function validateAll(resources: readonly Resource[], deadline: Milliseconds, node: BootNode): Promise<Outcome[]> {
+  const outcomes: Outcome[] = [];
+  const queue = resources.entries();
+  const work = async (): Promise<void> => {
+    for (const [index, resource] of queue)
+      outcomes[index] = asPart(resource.id, await validateDaily(resource, deadline, node));
   };
-  await Promise.all([worker(), worker()]);
-  return found;
+  await Promise.all(Array.from({ length: workers }, work));
+  return outcomes;
 }
 
-/**
- * Some agents write files even while they validate, so they run as the user nobody. They can still read every file, use the
- * network, and write wherever that user may, such as in /tmp.
- */
-const readOnly = [
-  ...['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups', '--no-new-privs'],
-  ...['--inh-caps=+dac_read_search', '--ambient-caps=+dac_read_search', 'env', `CIB_file=${cibPath}`],
-];
-
-async function validate({ id, agent }: Resource, node: BootNode): Promise<Result[]> {
-  const argv = ['crm_resource', '--validate', '--resource', id, '-V'];
-  const isUsable = await isExecutable(agent.replace('ocf', '/usr/lib/ocf/resource.d').replaceAll(':', '/'), node);
-  const { exitCode, stdout, stderr } = await askOwner([...readOnly, ...argv], node);
-  if (exitCode === 0 || (isUsable && exitCode !== notInstalled)) return [];
-
-  const words = isUsable
-    ? (/ocf-exit-reason:(.*)/.exec(stdout + stderr)?.[1] ?? '')
-    : 'the agent is missing or not executable';
-  if (isUsable && !(await namesMissingSoftware(words, id, node))) return [];
-  const doubt = await doubtOfMount(id, node);
-  if (doubt) return [doubt];
-  const remedy = `install it, and check that: ${argv.map(shellQuote).join(' ')}`;
-  return [
-    alarm('resource-not-installed', `${id} (${agent}) is not installed here: ${words}`, remedy, withoutResource(id)),
-  ];
+async function validateDaily(resource: Resource, deadline: Milliseconds, node: BootNode): Promise<Outcome> {
+  const { id, agent } = resource;
+  const question = {
+    key: `agent of ${id}`,
+    // The folders of the search path show a program that comes or goes without a package.
+    paths: [...agentPaths(agent), ...searchPath],
+    values: await inputsOf(resource, node),
+    isAlarm: ({ status }: Outcome) => status === 'failed',
+  };
+  try {
+    const outcome = await cachedDaily(question, node, () => validate(resource, deadline, node));
+    return outcome ?? noAnswer(`the agent of ${id} (${agent}) has not answered in time`);
+  } catch (error) {
+    if (!(error instanceof InterruptedError)) throw error;
+    return unfinished(`not checked: the software of ${id} (${error.message})`);
+  }
 }
 
-/** A file that a resource lacks proves nothing while one of its mounts is missing. */
-export async function doubtOfMount(id: string, node: BootNode): Promise<Doubt | undefined> {
-  const needs = await findNeeds(node, node.ports.systemd);
-  const missing = needs.find(need => need.mount !== undefined && need.requiredBy.includes(id) && isMissing(need));
-  return missing && { doubt: `${id} needs ${labelOf(missing)}, which is not mounted; see: muster status` };
+async function inputsOf(resource: Resource, node: BootNode): Promise<unknown> {
+  const cluster = await clusterOf(node);
+  return {
+    parameters: [...resource.parameters],
+    types: await Promise.all(pathParameters(resource).map(path => node.files.type(path).catch(logError))),
+    runsHere: cluster?.scene.byName.get(resource.id)?.some(whole => isActiveOn(cluster.name, whole)),
+    acceptsResources: await acceptsResources(node),
+  };
 }
 
-/** An agent also says "not installed" for a lack of rights, and for a file on storage that another node has. */
-async function namesMissingSoftware(words: string, id: string, node: BootNode): Promise<boolean> {
-  const path = /(?<![\w.])\/[\w./-]*\w/.exec(words)?.[0];
-  if (path !== undefined && ((await node.files.type(path)) || (await providerOf(path, node)))) return false;
-  if (words.includes(' find command: ')) return true;
-  if (!/not (found|installed|exist)|n't exist|No such file/i.test(words)) return false;
+/** Returns undefined if the agent has not answered within its whole limit. */
+async function validate(resource: Resource, deadline: Milliseconds, node: BootNode): Promise<Outcome | undefined> {
+  const { ports, signal } = node;
+  const limit = node.patience * agentShare;
+  const timeout = Math.min(limit, deadline - ports.clock.now());
+  if (timeout <= 0) throw new InterruptedError('no time was left');
 
-  const cib = await node.cib();
-  const afterStorage = new Set(clusterProvides(cib).flatMap(({ by, paths }) => (paths.length > 0 ? by.id : [])));
-  for (const one of afterStorage) for (const later of cib?.startsBefore.get(one) ?? []) afterStorage.add(later);
-  return !afterStorage.has(id);
+  // Without this level, newer agents check only their parameters and nothing of the node.
+  const variables = ['OCF_CHECK_LEVEL=10', `CIB_file=${cibPath}`];
+  const argv = inSandbox([...variables, 'crm_resource', '--validate', '--resource', resource.id, '-V']);
+  const result = await ports.commands.run(argv, { timeout, signal });
+  if (result.timedOut && timeout === limit) return undefined;
+  if (result.spawnError === 'ENOENT')
+    return cannotKnow(`muster cannot ask the agent of ${resource.id} without unshare`);
+  if (result.exitCode === undefined) throw new InterruptedError('its agent was cut short');
+  if (hasSandboxFailed(result))
+    return cannotKnow(`muster cannot isolate the agent of ${resource.id}: ${firstLineOf(result)}`);
+  return judgeAnswer({ resource, exitCode: result.exitCode, output: result.stderr }, node);
 }
 
 /** A ban is somebody's choice and no alarm. But it outlasts the reboot, and is often forgotten. */
-export async function checkBans(node: BootNode): Promise<Result[]> {
-  const { scene, name } = (await clusterOf(node)) ?? {};
-  const ban = scene?.view.bans.find(one => one.node === name && one.id.startsWith('cli-ban-'));
-  if (ban === undefined) return [];
-  return [
-    {
-      doubt: `whether ${ban.id} is still wanted`,
-      summary: `this node may start, but a ban keeps ${ban.resource} from it`,
-    },
-  ];
+export async function checkBans(node: BootNode): Promise<Outcome> {
+  const cluster = await clusterOf(node);
+  if (cluster === undefined) return notApplicable;
+  const ban = cluster.scene.view.bans.find(({ id, node: host }) => host === cluster.name && id.startsWith('cli-ban-'));
+  if (ban === undefined) return passed;
+  return cannotKnow({
+    doubt: `whether ${ban.id} is still wanted`,
+    summary: `this node may start, but a ban keeps ${ban.resource} from it`,
+  });
 }

@@ -44,8 +44,11 @@ async function needsOf(node: NodeFacts): Promise<(readonly [unit: string, Need])
   const awaited = prerequisiteUnits(node.config).filter(
     one => vital.has(one.prerequisite) && !one.alternative && one.state !== 'inactive',
   );
-  const provided = clusterProvides(await node.cib().catch(logError)).filter(({ by }) =>
-    by.agent.startsWith('systemd:'),
+  const known = await unitPaths(node);
+  // Pacemaker's class `service` stands for an init script or a unit.
+  const provided = clusterProvides(await node.cib().catch(logError)).filter(
+    ({ by: { agent }, units: [unit = ''] }) =>
+      agent.startsWith('systemd:') || (agent.startsWith('service:') && known.has(unit)),
   );
   return [
     ...vitalServices(node.config).map(unit => [unit, { effect: withoutService(unit, node) }] as const),
@@ -56,7 +59,8 @@ async function needsOf(node: NodeFacts): Promise<(readonly [unit: string, Need])
   ];
 }
 
-const unitPaths = (node: NodeFacts) => node.once('unit files', () => pathsIn(foldersOf('system'), node.saved));
+export const unitPaths = (node: NodeFacts): Promise<Map<string, string>> =>
+  node.once('unit files', () => pathsIn(foldersOf('system'), node.saved));
 
 async function foldersNamed(names: readonly string[], node: NodeFacts): Promise<string[]> {
   const known = await unitPaths(node);
@@ -77,7 +81,7 @@ export async function readUnit(name: string, node: NodeFacts): Promise<Pick<Need
   return { paths, sections: await readSections(paths, node.saved) };
 }
 
-async function requirementsOf({ name, sections }: NeededUnit, node: NodeFacts): Promise<string[]> {
+export async function requirementsOf({ name, sections }: NeededUnit, node: NodeFacts): Promise<string[]> {
   const written = ['Requires', 'BindsTo', 'Requisite'].flatMap(key => valuesOf(sections, 'Unit', key));
   const linked = await pathsIn(await foldersNamed([`${name}.requires`], node), node.saved);
   return [...written.flatMap(list => list.split(/\s+/)), ...linked.keys()];

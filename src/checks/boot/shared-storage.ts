@@ -1,113 +1,184 @@
 /** Finds storage of the cluster that the boot itself would mount, activate or import. */
-import { dirname, resolve } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { Resource } from '../../cluster/cib.ts';
-import { deviceOf, fstabPath, isNoauto } from '../../cluster/fstab.ts';
+import { deviceOf, fstabPath, isAutomount, isNoauto, type Mount } from '../../cluster/fstab.ts';
 import { shellQuote } from '../../lib/shell.ts';
 import { fstabOf } from '../../outlook/mounts.ts';
-import { askOwner } from '../../outlook/owners.ts';
-import { runsAtBoot } from '../../outlook/units.ts';
-import { simplifyPath } from '../../systemd/unit-name.ts';
-import { isBelow } from '../cluster-provides.ts';
+import { askOwner, firstLineOf, outputOf } from '../../outlook/owners.ts';
+import { runsAtBoot, startsAtBoot } from '../../outlook/units.ts';
+import { pathOfUnit } from '../../systemd/unit-name.ts';
+import { isBelow, type Provided } from '../cluster-provides.ts';
 import { providedOn } from '../cluster/needs/cluster-owned.ts';
+import { readMount } from '../cluster/needs/mounts.ts';
 import { collect, type NodeFacts } from '../node-facts.ts';
-import { alarm, type Result } from '../result.ts';
+import { cannotKnow, combine, failed, notApplicable, passed, passedWith, type Outcome } from '../outcome.ts';
+import { alarm, harmsPeers, withoutEffect, type Judged } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
+import { unitPaths } from './needed-units.ts';
+import { mayRunOnPeer } from './placement.ts';
+import { resolvePath, tracePath } from './resolve-path.ts';
 
-/** Returns the resource that provides a device or a folder above the path. */
+/** Returns the resources that provide a device, link or folder on the way to the path. */
+export async function providersOf(path: string, node: NodeFacts): Promise<Resource[]> {
+  const provided = await node.once('resolved providers', async () => {
+    const all = await Promise.all((await providedOn(node)).map(provider => withResolvedPaths(provider, node)));
+    return all.filter(({ paths }) => paths.length > 0);
+  });
+  if (provided.length === 0) return [];
+  const places = await tracePath(path, node);
+  return provided.filter(provider => places.some(place => isBelow(place, provider))).map(({ by }) => by);
+}
+
 export async function providerOf(path: string, node: NodeFacts): Promise<Resource | undefined> {
-  const provided = await providedOn(node);
-  if (provided.every(({ paths }) => paths.length === 0)) return undefined;
-  let target: string | undefined = path;
-  for (let links = 0; target !== undefined && links < 8; links++) {
-    const place: string = target;
-    const provider = provided.find(one => isBelow(place, one));
-    if (provider) return provider.by;
-    target = await throughFirstLink(place, node);
-  }
-  return undefined;
+  return (await providersOf(path, node))[0];
 }
 
-/** A link into the storage of the cluster leads nowhere while another node has that, so `realPath` would not do. */
-async function throughFirstLink(path: string, { files }: NodeFacts): Promise<string | undefined> {
-  const names = path.split('/');
-  for (let count = 2; count <= names.length; count++) {
-    const link = names.slice(0, count).join('/');
-    const { target } = (await files.entry(link)) ?? {};
-    if (target !== undefined) return resolve(dirname(link), target, ...names.slice(count));
-  }
-  return undefined;
+async function withResolvedPaths(provider: Provided, node: NodeFacts): Promise<Provided> {
+  const { by, paths, units } = provider;
+  // A resource that makes a link does not provide the target.
+  const link = by.agent.endsWith(':symlink') ? by.parameters.get('link') : undefined;
+  if (link) return { ...provider, paths: [join(await resolvePath(dirname(link), node), basename(link))] };
+
+  const mounts = units.filter(unit => unit.endsWith('.mount')).map(pathOfUnit);
+  const named = [...paths.filter(path => typeof path === 'string'), ...mounts];
+  const resolved = await Promise.all(named.map(path => resolvePath(path, node)));
+  return { ...provider, paths: [...paths, ...resolved] };
 }
 
-type Taking = readonly [deed: string, remedy: string] | undefined;
-
-const takers: Readonly<Partial<Record<string, (resource: Resource, node: BootNode) => Promise<Taking>>>> = {
-  Filesystem: byFstab,
-  LVM: byLvm,
-  'LVM-activate': byLvm,
-  ZFS: byZfs,
+const checksByAgent: Readonly<Partial<Record<string, (resource: Resource, node: BootNode) => Promise<Outcome>>>> = {
+  Filesystem: checkFileSystem,
+  LVM: checkVolumeGroup,
+  'LVM-activate': checkVolumeGroup,
+  ZFS: checkPool,
 };
 
-export async function checkSharedStorage(node: BootNode): Promise<Result[]> {
+export async function checkSharedStorage(node: BootNode): Promise<Outcome> {
   const exclusive = (await node.cib())?.resources.filter(({ isCloned, isDisabled }) => !isCloned && !isDisabled) ?? [];
-  return collect(exclusive, async resource => {
-    const [deed, remedy = ''] = (await takers[resource.agent.split(':').at(-1) ?? '']?.(resource, node)) ?? [];
-    if (deed === undefined) return [];
-    // The node does start. What follows depends on the storage and on `multiple-active`.
-    return [
-      alarm('boot-takes-storage', `the boot would ${deed}, which belongs to the resource ${resource.id}`, remedy, {
-        is: 'unknown',
-      }),
-    ];
+  const checking = exclusive.flatMap(
+    resource => checksByAgent[resource.agent.split(':').at(-1) ?? '']?.(resource, node) ?? [],
+  );
+  return combine(await Promise.all(checking));
+}
+
+function findingOf({ id }: Resource, action: string, remedy: string): Judged {
+  const message = `the boot would ${action}, which belongs to the resource ${id}`;
+  return alarm(
+    'boot-takes-storage',
+    message,
+    remedy,
+    harmsPeers(`this node would take the storage of ${id} while a peer uses it`),
+  );
+}
+
+async function proved(finding: Judged, resource: Resource, node: BootNode): Promise<Outcome> {
+  return (await mayRunOnPeer(resource, node)) ? failed(finding) : unproved(finding);
+}
+
+function unproved(finding: Judged): Outcome {
+  return combine([passedWith(withoutEffect(finding)), cannotKnow(finding.message)]);
+}
+
+async function checkFileSystem(resource: Resource, node: BootNode): Promise<Outcome> {
+  const lines = await fstabOf(node);
+  for (const mount of [...lines, ...(await mountUnits(node))]) {
+    if (!(await isSameStorage(mount, resource, node))) continue;
+    const remedy = await remedyIfMountedAtBoot(mount, lines.includes(mount), node);
+    if (remedy === undefined) continue;
+    const finding = findingOf(resource, `mount ${mount.path}`, remedy);
+    // The mount fails if its device comes only with the cluster, as with DRBD.
+    const device = deviceOf(mount.source);
+    return device && (await providerOf(device, node)) ? unproved(finding) : proved(finding, resource, node);
+  }
+  return passed;
+}
+
+function mountUnits(node: BootNode): Promise<Mount[]> {
+  return node.once('mount units of the site', async () => {
+    const own = [...(await unitPaths(node))].filter(
+      ([name, path]) => name.endsWith('.mount') && path.startsWith('/etc/'),
+    );
+    return collect(own, async ([name]) => [await readMount(name, node)].filter(mount => mount !== undefined));
   });
 }
 
-async function byFstab({ parameters }: Resource, node: BootNode): Promise<Taking> {
-  const realDeviceOf = async (source: string) => {
-    const device = deviceOf(source);
-    return device && ((await node.files.realPath(device)) ?? device);
+/** The agent takes anything at its folder for the resource, so another source does harm too. */
+async function isSameStorage({ source, path }: Mount, { parameters }: Resource, node: BootNode): Promise<boolean> {
+  const isSame = async (first?: string, second?: string): Promise<boolean> => {
+    if (!first || !second) return false;
+    return (await resolvePath(first, node)) === (await resolvePath(second, node));
   };
-  const device = await realDeviceOf(parameters.get('device') ?? '');
-  for (const line of (await fstabOf(node)).filter(one => !isNoauto(one))) {
-    const isSameDevice = device !== undefined && device === (await realDeviceOf(line.source));
-    if (isSameDevice || line.path === simplifyPath(parameters.get('directory') ?? ''))
-      return [`mount ${line.path}`, `remove its line from ${fstabPath}, or add noauto to it`];
-  }
-  return undefined;
+  return (
+    (await isSame(path, parameters.get('directory'))) ||
+    isSame(deviceOf(source), deviceOf(parameters.get('device') ?? ''))
+  );
 }
 
-async function byLvm({ parameters }: Resource, node: BootNode): Promise<Taking> {
+async function remedyIfMountedAtBoot(mount: Mount, isInFstab: boolean, node: BootNode): Promise<string | undefined> {
+  if (isAutomount(mount)) return `remove its line from ${fstabPath}`;
+  if (isInFstab && !isNoauto(mount)) return `remove its line from ${fstabPath}, or add noauto to it`;
+  if (mount.unit === undefined) return undefined;
+
+  // Until its next reload, systemd still has the dependencies of a line that has got noauto.
+  const devices = (await node.unit(mount.unit)).wantedBy.filter(name => name.endsWith('.device'));
+  const outdated = isInFstab ? ['local-fs.target', 'remote-fs.target', ...devices] : devices;
+  if (!(await startsAtBoot(mount.unit, node, outdated))) return undefined;
+  return `let no unit pull it in; see which does: systemctl list-dependencies --reverse ${shellQuote(mount.unit)}`;
+}
+
+/** LVM ends with this status if it does not find a group or a setting. */
+const notFound = 5;
+
+async function checkVolumeGroup(resource: Resource, node: BootNode): Promise<Outcome> {
+  const { parameters } = resource;
   const group = parameters.get('vgname') ?? parameters.get('volgrpname') ?? '';
   const isLocked = /^(lvmlockd|clvmd)$/.test(parameters.get('vg_access_mode') ?? '');
-  if (isLocked || (await node.files.type('/etc/lvm/lvm.conf')) === undefined) return undefined;
+  if (isLocked || (await node.files.read('/etc/lvm/lvm.conf')) === undefined) return notApplicable;
+  if (await isLeftOutOfLists(group, node)) return passed;
 
-  for (const list of ['auto_activation_volume_list', 'volume_list']) {
-    const { exitCode, stdout } = await node.once(list, () => askOwner(['lvmconfig', `activation/${list}`], node));
-    if (exitCode === 0 && !stdout.includes(`"${group}"`) && !stdout.includes(`"${group}/`)) return undefined;
-  }
-  const ask = (field: string) => askOwner(['vgs', '--readonly', '--foreign', '--noheadings', '-o', field, group], node);
-  const disk = /\/dev\/\S+/.exec((await ask('pv_name')).stdout)?.[0];
+  const vgs = (field: string) => ['vgs', '--readonly', '--foreign', '--noheadings', '-o', field, group];
+  const disks = await askOwner(vgs('pv_name'), node);
+  const disk = /\/dev\/\S+/.exec(disks.stdout)?.[0];
   // The boot cannot activate a group whose disk comes only with the cluster, as with DRBD.
-  if (disk === undefined || (await providerOf(disk, node))) return undefined;
+  if (disk === undefined)
+    return disks.exitCode === notFound ? passed : cannotKnow(`vgs names no disk of ${group}: ${firstLineOf(disks)}`);
+  if (await providerOf(disk, node)) return passed;
 
   // Before LVM 2.03.12 a group has no switch of its own, and the field is unknown.
-  const { stdout, stderr } = await ask('vg_autoactivation');
-  if (!stdout.includes('enabled') && !stderr.includes('Unrecognised field')) return undefined;
-  return [
-    `activate the volume group ${group}`,
-    'list only the local groups under auto_activation_volume_list in /etc/lvm/lvm.conf, and rebuild the initramfs',
-  ];
+  const { exitCode, stdout, stderr } = await askOwner(vgs('vg_autoactivation'), node);
+  if (exitCode === 0 && !stdout.includes('enabled')) return passed;
+  if (exitCode !== 0 && !stderr.includes('Unrecognised field'))
+    return cannotKnow(`vgs does not say whether the boot activates ${group}`);
+
+  const remedy =
+    'list only the local groups under auto_activation_volume_list in /etc/lvm/lvm.conf, and rebuild the initramfs';
+  const finding = findingOf(resource, `activate the volume group ${group}`, remedy);
+  if ((await outputOf(vgs('vg_systemid'), node)).trim() === '') return proved(finding, resource, node);
+  // LVM refuses a group with the system id of a peer, and the peer takes that over during an orderly reboot.
+  const message = `after a crash, the boot may activate the volume group ${group} of the resource ${resource.id}`;
+  return passedWith({ ...withoutEffect(finding), message });
 }
 
-async function byZfs({ parameters }: Resource, node: BootNode): Promise<Taking> {
-  const pool = parameters.get('pool') ?? '';
+async function isLeftOutOfLists(group: string, node: BootNode): Promise<boolean> {
+  for (const list of ['auto_activation_volume_list', 'volume_list']) {
+    const { exitCode, stdout } = await node.once(list, () => askOwner(['lvmconfig', `activation/${list}`], node));
+    if (exitCode === 0 && !stdout.includes(`"${group}"`) && !stdout.includes(`"${group}/`)) return true;
+  }
+  return false;
+}
+
+/** ZFS refuses a pool that a peer with another host id has imported, so muster has no proof of harm. */
+async function checkPool(resource: Resource, node: BootNode): Promise<Outcome> {
+  const pool = resource.parameters.get('pool') ?? '';
   const cache = (await node.saved.read('/etc/zfs/zpool.cache')) ?? '';
-  const deed = `import the pool ${pool}`;
+  const importedBy = async (unit: string, remedy: string): Promise<Outcome> =>
+    (await runsAtBoot(unit, node)) ? unproved(findingOf(resource, `import the pool ${pool}`, remedy)) : passed;
+
   // The scan runs only if the cache is empty. In the cache, a name follows its length.
   if (cache === '')
-    return (await runsAtBoot('zfs-import-scan.service', node))
-      ? [deed, 'disable the scan: systemctl disable zfs-import-scan.service']
-      : undefined;
-  const isCached = cache.includes(`\0${String.fromCharCode(pool.length)}${pool}`);
-  if (!isCached || !(await runsAtBoot('zfs-import-cache.service', node))) return undefined;
-  return [deed, `take it out of the cache while it is imported here: zpool set cachefile=none ${shellQuote(pool)}`];
+    return importedBy('zfs-import-scan.service', 'disable the scan: systemctl disable zfs-import-scan.service');
+  if (!cache.includes(`\0${String.fromCharCode(pool.length)}${pool}`)) return passed;
+  return importedBy(
+    'zfs-import-cache.service',
+    `take it out of the cache while it is imported here: zpool set cachefile=none ${shellQuote(pool)}`,
+  );
 }

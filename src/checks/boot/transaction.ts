@@ -3,63 +3,88 @@ import { shellQuote } from '../../lib/shell.ts';
 import { lastChangeOf } from '../../outlook/changes.ts';
 import { unitFolder } from '../../outlook/outlook.ts';
 import { askOwner, firstLineOf, withEmptyRun } from '../../outlook/owners.ts';
-import { alarm, isFinding, type Result } from '../result.ts';
-import { unitsForThisNode } from './agents.ts';
+import { cannotKnow, combine, failed, notApplicable, passed, type Outcome } from '../outcome.ts';
+import { alarm, type Judged } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
-import type { NeededUnit } from './needed-units.ts';
+import { resourceAlarm } from './missing-paths.ts';
+import { neededUnits, type NeededUnit } from './needed-units.ts';
+import { isNeededHere } from './placement.ts';
+import { judgeUndefinedMount, undefinedMounts } from './required-mounts.ts';
 
-/** systemd-analyze would prefer a file of the working directory to the installed unit. */
-const script =
-  'cd /run; SYSTEMD_LOG_TARGET=console SYSTEMD_COLORS=0 systemd-analyze verify --man=no --generators=yes "$@"';
+const script = [
+  // systemd-analyze leaves its folders in /tmp if it is killed.
+  'mount -n -t tmpfs tmpfs /tmp || exit 125',
+  // Version 239 moves all processes of its caller's service into a new cgroup, unless it cannot write there.
+  'for tree in /sys/fs/cgroup /sys/fs/cgroup/systemd /sys/fs/cgroup/unified; do',
+  '  ! mountpoint -q $tree || mount -n -o remount,bind,ro $tree || exit 125',
+  'done',
+  // It reports only the first missing unit, so the mounts that muster judges itself get a stub.
+  'mkdir /run/stubs',
+  String.raw`for name in $1; do printf '[Unit]\nDefaultDependencies=no\n[Mount]\nWhat=none\n' >"/run/stubs/$name"; done`,
+  'shift',
+  // It would prefer a file of the working directory to the installed unit.
+  'cd /run',
+  'export SYSTEMD_UNIT_PATH=/run/stubs: SYSTEMD_LOG_TARGET=console SYSTEMD_COLORS=0',
+  'systemd-analyze verify --man=no --generators=yes "$@"',
+].join('\n');
 
-export async function checkTransaction(node: BootNode): Promise<Result[]> {
-  const [units] = await Promise.all([unitsForThisNode(node), lastChangeOf(unitFolder, node.files)]);
-  const result = await askOwner(withEmptyRun(script, 'default.target', ...units.map(({ name }) => name)), node);
-  if (/^Failed to (initialize|start( up)?) manager/m.test(result.stderr)) throw new Error(firstLineOf(result));
+export async function checkTransaction(node: BootNode): Promise<Outcome> {
+  const [units] = await Promise.all([neededUnits(node), lastChangeOf(unitFolder, node.files)]);
+  const mounts = await undefinedMounts(units, node);
+  const stubs = mounts.map(({ mount }) => mount).join(' ');
+  const result = await askOwner(withEmptyRun(script, stubs, 'default.target', ...units.map(({ name }) => name)), node);
+  if (/^Failed to (initialize|start( up)?) manager/m.test(result.stderr))
+    return cannotKnow(`systemd-analyze cannot build the jobs of the boot: ${firstLineOf(result)}`);
 
   const lines = result.stderr.split('\n');
-  const cycles = result.stderr.split(/(?=Found ordering cycle)/).flatMap(text => judgeCycle(text.split('\n'), units));
-  const certain = cycles.find(isFinding);
-  if (certain) return [certain];
-
   const states = await node.states(units.map(({ name }) => name));
   // Other checks report a service or prerequisite that systemd cannot load even now.
   const unreported = units.filter(
     ({ name, resource }) => resource !== undefined || states.get(name)?.loadState === 'loaded',
   );
-  const refused = unreported.flatMap(unit => refusalOf(unit, lines));
-  return [...cycles.slice(0, 1), ...refused.slice(0, 1)];
+  const outcomes = await Promise.all([
+    ...result.stderr.split(/(?=Found ordering cycle)/).map(text => judgeCycle(text.split('\n'), units, node)),
+    ...mounts.map(mount => judgeUndefinedMount(mount, node)),
+    ...unreported.map(unit => judgeRefusal(unit, lines, node)),
+  ]);
+  // One fault shows in every unit that depends on it, so the first of the worst is enough.
+  const worst = combine(outcomes).status;
+  return outcomes.find(({ status }) => status === worst) ?? passed;
 }
 
 /** The exit status says nothing, because it also counts a missing ExecStop= program and other harmless faults. */
-function refusalOf({ name, effect }: NeededUnit, lines: readonly string[]): Result[] {
+async function judgeRefusal(unit: NeededUnit, lines: readonly string[], node: BootNode): Promise<Outcome> {
+  const { name, effect } = unit;
   const job = `Failed to create ${name}/start: `;
-  const line = lines.find(one => one.startsWith(`Unit ${name} `) || one.includes(job));
-  if (line === undefined) return [];
-  const message = `systemd would refuse to start ${name}: ${line.split(job).at(-1)?.replace(/\.$/, '') ?? ''}`;
-  return [
-    alarm(
-      'would-not-start',
-      message,
-      `correct or restore that unit, and check it: systemd-analyze verify ${shellQuote(name)}`,
-      effect,
-    ),
-  ];
+  const refusal = lines.find(line => line.startsWith(`Unit ${name} `) || line.includes(job));
+  if (refusal === undefined) return passed;
+  const message = `systemd would refuse to start ${name}: ${refusal.split(job).at(-1)?.replace(/\.$/, '') ?? ''}`;
+  const remedy = `correct or restore that unit, and check it: systemd-analyze verify ${shellQuote(name)}`;
+  return unitAlarm(unit, alarm('would-not-start', message, remedy, effect), node);
+}
+
+async function unitAlarm(unit: NeededUnit, finding: Judged, node: BootNode): Promise<Outcome> {
+  if (unit.resource === undefined) return failed(finding);
+  return (await isNeededHere(unit, node)) ? resourceAlarm(finding, node) : notApplicable;
 }
 
 /** Matches the units that the cluster may need without naming them. */
 const groundwork = /^muster|^(basic|sysinit|sockets|(local|remote)-fs.*|network.*)\.target$|\.mount$/;
 
 /** systemd breaks a cycle by dropping any one of its jobs, and its choice differs from boot to boot. */
-function judgeCycle(lines: readonly string[], units: readonly NeededUnit[]): Result[] {
+async function judgeCycle(lines: readonly string[], units: readonly NeededUnit[], node: BootNode): Promise<Outcome> {
   const jobs = lines
     .filter(line => /Found (ordering cycle|dependency on)/.test(line))
     .flatMap(line => line.match(/\S+(?=\/(start|verify-active))/g) ?? []);
   const members = [...new Set(jobs)].sort();
   const hit = units.find(({ name }) => members.includes(name));
-  if (hit === undefined && !members.some(name => groundwork.test(name))) return [];
+  if (hit === undefined && !members.some(name => groundwork.test(name))) return passed;
 
   const message = `the start order has a cycle, so systemd would drop one of these jobs: ${members.join(', ')}`;
-  if (hit === undefined) return [{ doubt: message }];
-  return [alarm('would-not-start', message, 'remove one After= or Before= between these units', hit.effect)];
+  if (hit === undefined) return cannotKnow(message);
+  return unitAlarm(
+    hit,
+    alarm('would-not-start', message, 'remove one After= or Before= between these units', hit.effect),
+    node,
+  );
 }

@@ -6,73 +6,85 @@ import { pathOutlook } from '../../outlook/paths.ts';
 import { isUp } from '../../systemd/systemd.ts';
 import { settingsIn, valuesOf } from '../../systemd/unit-text.ts';
 import { collect } from '../node-facts.ts';
-import { alarm, type Result } from '../result.ts';
-import { doubtOfMount, unitsForThisNode } from './agents.ts';
+import { cannotKnow, combine, failed, notApplicable, passed, type Outcome } from '../outcome.ts';
+import { alarm } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
-import { isExecutable, isPlainPath, startCommandsOf, type NeededUnit } from './needed-units.ts';
+import { judgeMissingPath, resourceAlarm } from './missing-paths.ts';
+import { isExecutable, isPlainPath, neededUnits, startCommandsOf, type NeededUnit } from './needed-units.ts';
+import { isNeededHere } from './placement.ts';
+import { resolvePath } from './resolve-path.ts';
 import { providerOf } from './shared-storage.ts';
 import { vitalServices } from './starter.ts';
 
-export async function checkUnitSettings(node: BootNode): Promise<Result[]> {
-  return collect(await unitsForThisNode(node), async (unit): Promise<Result[]> => {
-    const fault = await faultOf(unit, node);
-    if (fault === undefined) return [];
-    const message = `${unit.name}${unit.requiredBy ? `, which ${unit.requiredBy} requires,` : ''} would not start: ${fault}`;
-    // While the cluster is down, the file may lie on storage that is not there yet.
-    if (!node.isClusterUp) return [{ doubt: message }];
-    const doubt = unit.resource === undefined ? undefined : await doubtOfMount(unit.resource, node);
-    if (doubt) return [doubt];
-    return [
-      alarm(
-        'would-not-start',
-        message,
-        `repair that, or correct the unit: systemctl cat ${shellQuote(unit.name)}`,
-        unit.effect,
-      ),
-    ];
+interface Fault {
+  readonly words: string;
+  /** The path at fault, if a resource could still bring it. */
+  readonly path?: string;
+}
+
+export async function checkUnitSettings(node: BootNode): Promise<Outcome> {
+  return combine(await Promise.all((await neededUnits(node)).map(unit => judgeUnit(unit, node))));
+}
+
+async function judgeUnit(unit: NeededUnit, node: BootNode): Promise<Outcome> {
+  if ((await faultsOf(unit, node)).length === 0) return passed;
+  if (!(await isNeededHere(unit, node))) return notApplicable;
+
+  // The storage may have arrived while muster asked the cluster, so only a second look counts.
+  const outcomes = await Promise.all((await faultsOf(unit, node)).map(fault => judgeFault(fault, unit, node)));
+  return outcomes.find(({ status }) => status === 'failed') ?? combine(outcomes);
+}
+
+async function judgeFault({ words, path }: Fault, unit: NeededUnit, node: BootNode): Promise<Outcome> {
+  const { name, requiredBy, resource, effect } = unit;
+  const message = `${name}${requiredBy ? `, which ${requiredBy} requires,` : ''} would not start: ${words}`;
+  const remedy = `repair that, or correct the unit: systemctl cat ${shellQuote(name)}`;
+  const finding = alarm('would-not-start', message, remedy, effect);
+  if (resource !== undefined)
+    return path === undefined ? resourceAlarm(finding, node) : judgeMissingPath(path, resource, finding, node);
+
+  if (path !== undefined && (await providerOf(path, node))) return passed;
+  // While the cluster is down, the file may lie on storage that is not there yet.
+  return node.isClusterUp ? failed(finding) : cannotKnow(message);
+}
+
+async function faultsOf(unit: NeededUnit, node: BootNode): Promise<Fault[]> {
+  const setting = (key: string) => valuesOf(unit.sections, 'Service', key);
+  if (['RootDirectory', 'RootImage'].flatMap(setting).length > 0) return [];
+  const conditions = await unmetConditions(unit, node);
+  // systemd skips such a unit, and still starts one that requires it.
+  const isSkipped = conditions.some(({ words }) => words.startsWith('Condition'));
+  if (isSkipped && unit.requiredBy !== undefined && !node.services.includes(unit.name)) return [];
+
+  const faults = [...conditions, ...(await missingFiles(unit, node))];
+  if (setting('DynamicUser').length > 0) return faults;
+  const account = await missingAccount(setting('User').at(-1), setting('Group').at(-1), node);
+  return account === undefined ? faults : [...faults, { words: account }];
+}
+
+function missingFiles(unit: NeededUnit, node: BootNode): Promise<Fault[]> {
+  const setting = (key: string) => valuesOf(unit.sections, 'Service', key);
+  const programs = startCommandsOf(unit).map(([program = '']) => program);
+  const makesFolders = ['StateDirectory', 'RuntimeDirectory'].flatMap(setting).length > 0;
+  const folders = makesFolders ? [] : setting('WorkingDirectory').slice(-1);
+  const paths = new Set([...programs, ...setting('EnvironmentFile'), ...folders].filter(isPlainPath));
+  return collect([...paths], async (path): Promise<Fault[]> => {
+    if (await isVolatile(path, node))
+      return (await isMadeByHand(path, unit, node)) ? [{ words: `a reboot removes ${path}` }] : [];
+    if ((await node.files.type(path)) === undefined) return [{ words: `${path} does not exist`, path }];
+    if (programs.includes(path) && !(await isExecutable(path, node)))
+      return [{ words: `${path} is not executable`, path }];
+    return [];
   });
 }
 
-async function faultOf(unit: NeededUnit, node: BootNode): Promise<string | undefined> {
-  const setting = (key: string) => valuesOf(unit.sections, 'Service', key);
-  if (['RootDirectory', 'RootImage'].flatMap(setting).length > 0) return undefined;
-  const condition = await unmetCondition(unit, node);
-  // systemd skips such a unit, and still starts one that requires it.
-  if (condition?.startsWith('Condition') && unit.requiredBy !== undefined && !node.services.includes(unit.name))
-    return undefined;
-  if (condition !== undefined) return `${condition} is not met`;
-
-  const file = await missingFile(unit, node);
-  if (file !== undefined || setting('DynamicUser').length > 0) return file;
-  return missingAccount(setting('User').at(-1), setting('Group').at(-1), node);
-}
-
-async function missingFile(unit: NeededUnit, node: BootNode): Promise<string | undefined> {
-  const setting = (key: string) => valuesOf(unit.sections, 'Service', key);
-  const programs = startCommandsOf(unit).map(([program = '']) => program);
-  const folders =
-    [...setting('StateDirectory'), ...setting('RuntimeDirectory')].length > 0
-      ? []
-      : setting('WorkingDirectory').slice(-1);
-  for (const path of [...programs, ...setting('EnvironmentFile'), ...folders]) {
-    if (await isMadeByHand(path, unit, node)) return `a reboot removes ${path}`;
-    if (!(await isLasting(path, node))) continue;
-    if ((await node.files.type(path)) === undefined) return `${path} does not exist`;
-    if (programs.includes(path) && !(await isExecutable(path, node))) return `${path} is not executable`;
-  }
-  return undefined;
-}
-
-const volatile = /^(\/var)?\/(run|tmp)\//;
-
-/** False for a path that a boot or a resource provides, so that its present state says nothing. */
-async function isLasting(path: string, node: BootNode): Promise<boolean> {
-  return isPlainPath(path) && !volatile.test(path) && !(await providerOf(path, node));
+/** True for a path that each boot makes anew, so that its present state says nothing. */
+async function isVolatile(path: string, node: BootNode): Promise<boolean> {
+  return /^(\/var)?\/(run|tmp)\//.test(await resolvePath(path, node));
 }
 
 /** True for a file in /run or /tmp that the unit has named only since the boot, and that nothing would make again. */
 async function isMadeByHand(path: string, { name, paths }: NeededUnit, node: BootNode): Promise<boolean> {
-  if (!isPlainPath(path) || !volatile.test(path)) return false;
   const bootEnd = wallTimeOf((await node.unit('multi-user.target')).activeEnterAt, node.ports.clock);
   const isNew = async (file: string) => ((await node.files.entry(file))?.changedAt ?? 0) > bootEnd;
   const edits = await Promise.all(paths.filter(file => file.startsWith('/etc/')).map(isNew));
@@ -94,22 +106,26 @@ export async function missingAccount(
   return undefined;
 }
 
-async function unmetCondition({ sections }: NeededUnit, node: BootNode): Promise<string | undefined> {
+function unmetConditions({ sections }: NeededUnit, node: BootNode): Promise<Fault[]> {
   const all = settingsIn(sections, 'Unit').filter(([key]) => /^(Condition|Assert)/.test(key));
   // An empty value clears all earlier conditions.
-  for (const [key, value] of all.slice(all.findLastIndex(([, text]) => text === '') + 1)) {
-    const path = value.replace(/^!/, '');
-    if (!/Path|File|Directory/.test(key) || !(await isLasting(path, node))) continue;
-    const exists = (await node.files.type(path)) !== undefined;
-    const isUnmet = path === value ? !exists : exists && key.endsWith('PathExists');
-    if (isUnmet) return `${key}=${value}`;
-  }
-  return undefined;
+  return collect(
+    all.slice(all.findLastIndex(([, text]) => text === '') + 1),
+    async ([key, value]): Promise<Fault[]> => {
+      const path = value.replace(/^!/, '');
+      if (!/Path|File|Directory/.test(key) || !isPlainPath(path) || (await isVolatile(path, node))) return [];
+      const exists = (await node.files.type(path)) !== undefined;
+      const words = `${key}=${value} is not met`;
+      if (path === value) return exists ? [] : [{ words, path }];
+      if (!exists || !key.endsWith('PathExists')) return [];
+      return (await providerOf(path, node)) ? [] : [{ words }];
+    },
+  );
 }
 
 /** Finds a unit that a running service requires, and that has failed or lacks its device. */
-export async function checkRequirements(node: BootNode): Promise<Result[]> {
-  if (!node.isClusterUp) return [];
+export async function checkRequirements(node: BootNode): Promise<Outcome> {
+  if (!node.isClusterUp) return notApplicable;
   const open = new Set(vitalServices(node.config));
   for (const name of open) {
     const { requires, bindsTo, after } = await node.unit(name);
@@ -121,8 +137,8 @@ export async function checkRequirements(node: BootNode): Promise<Result[]> {
       open.add(other.name);
       if (!isDevice && other.activeState !== 'failed') continue;
       const message = `${name} requires ${other.name}, which ${isDevice ? 'is missing' : 'has failed'}`;
-      return [alarm('would-not-start', message, `see why: systemctl status ${shellQuote(other.name)}`)];
+      return failed(alarm('would-not-start', message, `see why: systemctl status ${shellQuote(other.name)}`));
     }
   }
-  return [];
+  return passed;
 }

@@ -1,7 +1,4 @@
-/**
- * Finds prerequisites that can be met only after the cluster has started, and so would block its start. Also finds
- * units that both pacemaker and systemd start.
- */
+/** Finds prerequisites that can be met only after the cluster has started, and so would block its start. */
 import { clusterNodes, nodeNamed, readCorosyncConf } from '../../cluster/corosync-conf.ts';
 import { fstabPath, readFstab, serversOf } from '../../cluster/fstab.ts';
 import { clusterDaemons, corosync, pacemaker, pcsd, qdevice, sbds } from '../../cluster/units.ts';
@@ -10,10 +7,9 @@ import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
 import { gateUnit } from '../../gate/units.ts';
 import { describeSpec, partsOf, type ConditionSpec } from '../../kinds/spec.ts';
 import { logErrorAndUse } from '../../lib/debug-log.ts';
-import { shellQuote } from '../../lib/shell.ts';
 import type { Finding } from '../../messages/findings.ts';
 import { daemonSettings, noSettings } from '../../systemd/environment-file.ts';
-import { isUnitName, mountUnitName } from '../../systemd/unit-name.ts';
+import { mountUnitName } from '../../systemd/unit-name.ts';
 import { startersOf } from '../../systemd/systemd.ts';
 import { clusterProvides, isBelow, readDrbd, type Provided } from '../cluster-provides.ts';
 import { collect, factsOfThoseDown, type NodeFacts } from '../node-facts.ts';
@@ -189,15 +185,4 @@ async function hasJobAtBoot(units: readonly string[], node: NodeFacts): Promise<
 function onlyAtBoot(name: string, unit: string, starters: readonly string[]): Finding {
   const message = `prerequisite ${name} waits for ${unit}, which only ${starters.join(' and ')} would start. A boot starts it in time, but a later muster up does not`;
   return { code: 'circular', severity: 'warning', message, remedy: `add \`start: true\` to ${name}` };
-}
-
-/** Finds units that are resources of the cluster, and that systemd starts at boot as well. */
-export async function checkResourceUnits(node: NodeFacts): Promise<Finding[]> {
-  return collect(clusterProvides(await node.cib()), async ({ by, units: [unit = ''] }) => {
-    if (!isUnitName(unit) || (await node.unit(unit)).unitFileState !== 'enabled') return [];
-    const effect = by.isCloned ? 'before the resources that it needs' : 'on two nodes at once';
-    const message = `${unit} is enabled, but the cluster resource ${by.id} (${by.agent}) starts it too. After a boot it may run ${effect}`;
-    const remedy = `leave its start to the cluster: systemctl disable ${shellQuote(unit)}`;
-    return [{ code: 'resource-enabled', severity: by.isCloned ? 'note' : 'warning', message, remedy }];
-  });
 }

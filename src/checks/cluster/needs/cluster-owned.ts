@@ -51,7 +51,7 @@ const servicesOfAgents: readonly (readonly [agent: RegExp, services: readonly st
 ];
 const namedLikeService = /^lsb:|^ocf:.*:(drbd|named|nginx|postfix|slapd)$/;
 
-function servicesRunBy({ agent }: Resource): string[] {
+export function servicesRunBy({ agent }: Resource): string[] {
   const [standard, ...rest] = agent.split(':');
   const type = rest.at(-1) ?? '';
   if (namedLikeService.test(agent)) return [`${type}.service`].filter(isUnitName);

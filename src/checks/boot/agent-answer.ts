@@ -1,0 +1,177 @@
+/**
+ * Judges the answer of an agent. The exit status decides whether something is wrong. The words only tell root where to
+ * look, because the sandbox and a passive node hide much from a sound agent.
+ */
+import { isIP } from 'node:net';
+import type { Resource } from '../../cluster/cib.ts';
+import { redactFileText } from '../../lib/redact.ts';
+import { shellQuote } from '../../lib/shell.ts';
+import { printable } from '../../lib/terminal-text.ts';
+import { searchPath } from '../../ports.ts';
+import { cannotKnow, passed, passedWithLimit, type Outcome } from '../outcome.ts';
+import { alarm, withoutResource, type Judged } from '../result.ts';
+import { agentPaths } from './agent-files.ts';
+import type { BootNode } from './boot-node.ts';
+import {
+  absentPredecessors,
+  comesLater,
+  comesWithResource,
+  judgeMissingPath,
+  pathParameters,
+} from './missing-paths.ts';
+import { isExecutable } from './needed-units.ts';
+import { resolvePath } from './resolve-path.ts';
+
+export interface AgentAnswer {
+  readonly resource: Resource;
+  readonly exitCode: number;
+  readonly output: string;
+}
+
+const notInstalled = 5;
+/** A higher status is an error of crm_resource or of the shell. */
+const highestOcfStatus = 9;
+
+export async function judgeAnswer(answer: AgentAnswer, node: BootNode): Promise<Outcome> {
+  const { resource, exitCode, output } = answer;
+  if (exitCode === 0) return passed;
+  if (exitCode > highestOcfStatus) return cannotKnow(`the validation of ${resource.id} ended with status ${exitCode}`);
+  if (exitCode === notInstalled) return judgeNotInstalled(answer, node);
+
+  // Sound agents fail in many ways without network and rights, but none of these makes a file vanish.
+  const paths = pathsIn(exitReasonIn(output) ?? '', resource);
+  const missing = await firstMissing(paths, node);
+  if (missing === undefined) return passed;
+  const limit = await limitFor(paths, answer, node);
+  return limit ?? cannotKnow(`the agent of ${resource.id} fails here, and names ${missing}, which does not exist`);
+}
+
+async function judgeNotInstalled(answer: AgentAnswer, node: BootNode): Promise<Outcome> {
+  const { resource, output } = answer;
+  const words = exitReasonIn(output) ?? lastLineOfAgent(output);
+  if (words === undefined)
+    return (await limitFor(pathParameters(resource), answer, node)) ?? doubtOf(resource, 'it gives no reason');
+
+  // This is the fixed form of `check_binary` in the library of all shell agents.
+  const command = /couldn't find command: (\S+)/.exec(words)?.[1];
+  if (command !== undefined) return judgeCommand(command, resource, node);
+
+  const paths = pathsIn(words, resource);
+  const limit = await limitFor(paths, answer, node);
+  if (limit) return limit;
+  const missing = await firstMissing(paths, node);
+  if (missing !== undefined)
+    return judgeMissingPath(missing, resource.id, findingOf(resource, `${missing} does not exist`), node);
+
+  const isDueToSandbox = (await namesPrivateProgram(paths, node)) || (await namesNetwork(words, node));
+  return isDueToSandbox ? limitOfSandbox(resource) : doubtOf(resource, words);
+}
+
+async function judgeCommand(command: string, resource: Resource, node: BootNode): Promise<Outcome> {
+  const isBare = !command.startsWith('/');
+  const candidates = isBare ? searchPath.map(folder => `${folder}/${command}`) : [command];
+  for (const path of candidates) {
+    if (await isExecutable(path, node)) return limitOfSandbox(resource);
+    if (await comesWithResource(path, resource.id, node)) return comesLater(resource.id);
+  }
+
+  const fault = `the program ${command} is missing or not executable`;
+  const [script = ''] = agentPaths(resource.agent);
+  const hasOwnSearchPath = isBare && /\bPATH=/.test((await node.files.read(script)) ?? '');
+  if (!hasOwnSearchPath)
+    return judgeMissingPath(candidates.at(-1) ?? command, resource.id, findingOf(resource, fault), node);
+  const earlier = await absentPredecessors(resource.id, node);
+  return earlier.flatMap(pathParameters).length > 0 ? comesLater(resource.id) : doubtOf(resource, fault);
+}
+
+function exitReasonIn(output: string): string | undefined {
+  return output.match(/(?<=ocf-exit-reason:).+/g)?.at(-1);
+}
+
+const ofPacemaker = /^(crm_resource:|Operation validate|\(\w+\)\s|error: Could not connect)|_validate-all_0/;
+
+function lastLineOfAgent(output: string): string | undefined {
+  // Pacemaker 2.0 puts the name of the stream before each line, and the agents' library puts the time.
+  const lines = output.split('\n').map(line =>
+    line
+      .replace(/^ > +std(out|err):/, '')
+      .replace(/^.*\d ERROR:/, '')
+      .trim(),
+  );
+  return lines.findLast(line => line !== '' && !ofPacemaker.test(line));
+}
+
+function pathsIn(words: string, resource: Resource): string[] {
+  const withBlanks = pathParameters(resource).filter(path => path.includes(' ') && words.includes(path));
+  const bare = words.match(/(?<=^|[\s"'`‘[(=])\/[\p{L}\w.@+~/-]*[\p{L}\w]/gu) ?? [];
+  return [...withBlanks, ...bare.filter(path => !withBlanks.some(whole => whole.startsWith(`${path} `)))];
+}
+
+/** The files of the kernel prove nothing, because a start may load their module. */
+async function firstMissing(paths: readonly string[], { files }: BootNode): Promise<string | undefined> {
+  for (const path of paths) {
+    if (!/^\/(proc|sys|dev)\//.test(path) && (await files.type(path)) === undefined) return path;
+  }
+  return undefined;
+}
+
+const emptiedBySandbox = /^\/(run|tmp|var\/tmp|dev\/shm)\//;
+const refusedByKernel = /\b(mkdir|touch|install): .*(Permission denied|Read-only file system)/;
+
+/** Returns a limit if the sandbox hides one of the paths or forbids making it, or if another resource brings it. */
+async function limitFor(
+  paths: readonly string[],
+  { resource, output }: AgentAnswer,
+  node: BootNode,
+): Promise<Outcome | undefined> {
+  const refused = output
+    .split('\n')
+    .filter(line => refusedByKernel.test(line))
+    .flatMap(line => pathsIn(line, resource));
+  for (const path of paths) {
+    if (await comesWithResource(path, resource.id, node)) return comesLater(resource.id);
+    const isRefused = refused.some(place => `${path}/`.startsWith(`${place}/`));
+    if (isRefused || emptiedBySandbox.test(await resolvePath(path, node))) return limitOfSandbox(resource);
+  }
+  return undefined;
+}
+
+function limitOfSandbox({ id }: Resource): Outcome {
+  return passedWithLimit(`the needs of ${id} that its agent cannot see in a sandbox`);
+}
+
+/** True for a program that root may run, but the user nobody may not. */
+async function namesPrivateProgram(paths: readonly string[], node: BootNode): Promise<boolean> {
+  for (const path of paths) {
+    const { mode = 0 } = (await node.files.entry(await resolvePath(path, node))) ?? {};
+    if ((mode & 0o001) === 0 && (await isExecutable(path, node))) return true;
+  }
+  return false;
+}
+
+/** The sandbox has none of the node's cards and routes. */
+async function namesNetwork(words: string, { files }: BootNode): Promise<boolean> {
+  const cards = (await files.list('/sys/class/net')) ?? [];
+  return words.split(/[\s[\]]/).some(word => cards.includes(word) || isIP(word) !== 0);
+}
+
+function findingOf(resource: Resource, fault: string): Judged {
+  const command = `env OCF_CHECK_LEVEL=10 crm_resource --validate --resource ${shellQuote(resource.id)} -V`;
+  return notInstalledAlarm(resource, fault, `install it, and check that: ${command}`);
+}
+
+export function notInstalledAlarm({ id, agent }: Resource, fault: string, remedy: string): Judged {
+  return alarm(
+    'resource-not-installed',
+    `${id} (${agent}) is not installed here: ${printable(fault)}`,
+    remedy,
+    withoutResource(id),
+  );
+}
+
+const longestWords = 200;
+
+function doubtOf({ id, agent }: Resource, words: string): Outcome {
+  const quoted = printable(redactFileText(words)).slice(0, longestWords);
+  return cannotKnow(`the agent of ${id} (${agent}) says "not installed": ${quoted}`);
+}

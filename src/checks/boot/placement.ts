@@ -1,0 +1,61 @@
+/** Works out which resources this node and its peers may have to run. */
+import type { Resource } from '../../cluster/cib.ts';
+import type { CrmNode } from '../../cluster/crm-mon.ts';
+import { askScene, type LocalScene } from '../cluster/resources/ask-scene.ts';
+import { isInStandby } from '../cluster/resources/cluster-wide.ts';
+import type { WholeResource } from '../cluster/resources/resource-list.ts';
+import { primariesOf, type Scene } from '../cluster/resources/scene.ts';
+import { isMeantFor } from '../cluster/resources/share.ts';
+import type { BootNode } from './boot-node.ts';
+import type { NeededUnit } from './needed-units.ts';
+
+/** Returns undefined if the cluster is down here, or has no resources. */
+export function clusterOf(node: BootNode): Promise<LocalScene | undefined> {
+  return node.once('cluster', async () => {
+    const { ports, signal } = node;
+    if (!(await node.cib())?.resources.length || !node.isClusterUp) return undefined;
+    const cluster = await askScene(ports, signal);
+    if (cluster === undefined) throw new Error('pacemaker does not answer');
+    return cluster;
+  });
+}
+
+/** Returns the enabled resources that this node may take over. While the cluster is down, these are all of them. */
+export function resourcesForThisNode(node: BootNode): Promise<Resource[]> {
+  return node.once('resources for this node', async () => {
+    const enabled =
+      (await node.cib())?.resources.filter(({ isDisabled, isInBundle }) => !isDisabled && !isInBundle) ?? [];
+    const cluster = await clusterOf(node);
+    if (cluster === undefined) return enabled;
+    return enabled.filter(({ id }) => hostsFor(id, cluster.scene).some(({ name }) => name === cluster.name));
+  });
+}
+
+/** False if the resource of the unit belongs elsewhere. Ask this only after a fault, because it runs three programs. */
+export async function isNeededHere({ resource }: NeededUnit, node: BootNode): Promise<boolean> {
+  return resource === undefined || (await resourcesForThisNode(node)).some(({ id }) => id === resource);
+}
+
+/** False in standby and while the cluster is down, because a node that only votes has none of the software. */
+export async function acceptsResources(node: BootNode): Promise<boolean> {
+  const cluster = await clusterOf(node);
+  return cluster?.scene.hosts.some(host => host.name === cluster.name && !isInStandby(host)) ?? false;
+}
+
+export async function mayRunOnPeer({ id }: Resource, node: BootNode): Promise<boolean> {
+  const cluster = await clusterOf(node);
+  if (cluster === undefined) return ((await node.cib())?.nodes.length ?? 0) > 1;
+  return hostsFor(id, cluster.scene).some(({ name }) => name !== cluster.name);
+}
+
+function hostsFor(id: string, scene: Scene): CrmNode[] {
+  const [resource] = scene.byName.get(id) ?? [];
+  if (resource === undefined || needsDisabled(resource, scene)) return [];
+  return scene.hosts.filter(host => isMeantFor(host, resource, scene));
+}
+
+function needsDisabled(resource: WholeResource, scene: Scene): boolean {
+  const needed = new Set([resource]);
+  for (const each of needed) for (const [primary] of primariesOf(each, scene)) needed.add(primary);
+  return [...needed].some(({ isDisabled }) => isDisabled);
+}

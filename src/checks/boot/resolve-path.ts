@@ -1,0 +1,46 @@
+/** Resolves paths as the kernel does, also through a link that leads nowhere while another node has the storage. */
+import { join } from 'node:path';
+import { readMountTable } from '../../cluster/mount-table.ts';
+import type { NodeFacts } from '../node-facts.ts';
+
+const mostLinks = 40;
+
+/** Returns each folder and link that the kernel passes, and last the resolved path. */
+export async function tracePath(path: string, node: NodeFacts): Promise<string[]> {
+  const names = namesIn(path);
+  const passed: string[] = [];
+  let folder = '/';
+  let links = 0;
+  for (let name = names.shift(); name !== undefined; name = names.shift()) {
+    const place = join(folder, name);
+    passed.push(place);
+    const target = links < mostLinks ? await linkTarget(place, node) : undefined;
+    if (target === undefined) {
+      folder = place;
+      continue;
+    }
+    links += 1;
+    names.unshift(...namesIn(target));
+    if (target.startsWith('/')) folder = '/';
+  }
+  return [...passed, folder];
+}
+
+export async function resolvePath(path: string, node: NodeFacts): Promise<string> {
+  return (await tracePath(path, node)).at(-1) ?? path;
+}
+
+const namesIn = (path: string): string[] => path.split('/').filter(name => name !== '');
+
+function linkTarget(path: string, node: NodeFacts): Promise<string | undefined> {
+  return node.once(`target of ${path}`, async () => {
+    // A mount point is never a link, and its server may be dead.
+    if (await isMountPoint(path, node)) return undefined;
+    return (await node.files.entry(path))?.target;
+  });
+}
+
+export async function isMountPoint(path: string, node: NodeFacts): Promise<boolean> {
+  const mounts = await node.once('mount table', () => readMountTable(node.saved));
+  return mounts.some(mount => mount.path === path);
+}
