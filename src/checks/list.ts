@@ -10,7 +10,13 @@ import { checkCibAccess, checkCorosyncOptions, checkLibraries, checkStartState }
 import { checkFirewall } from './boot/firewall/firewall.ts';
 import { checkFstab } from './boot/fstab.ts';
 import { checkChanges } from './boot/good-start.ts';
-import { checkCommands, checkCorosyncConfig, checkPrerequisites, ofPrerequisites } from './boot/prerequisites.ts';
+import {
+  checkCommands,
+  checkCorosyncConfig,
+  checkOptionalPrerequisites,
+  checkPrerequisites,
+  ofPrerequisites,
+} from './boot/prerequisites.ts';
 import { checkVotes, checkWayToPeers } from './boot/reach-peers.ts';
 import { checkKey, checkRingSettings } from './boot/saved-corosync.ts';
 import { checkSharedStorage } from './boot/shared-storage.ts';
@@ -174,6 +180,7 @@ export const checks: readonly Row[] = [
   { cost: 'live', predicts: checkPrerequisites, subject: 'the prerequisites' },
   { cost: 'live', predicts: checkCrashLoops, subject: 'services that keep crashing' },
   { cost: 'dear', predicts: checkCommands, subject: 'the prerequisites with a command' },
+  { cost: 'dear', predicts: checkOptionalPrerequisites, subject: 'the optional prerequisites' },
   { cost: 'dear', predicts: checkCorosyncConfig, subject: 'corosync.conf and the ring address' },
   { cost: 'dear', predicts: checkTransaction, subject: 'the jobs of the boot' },
   { cost: 'live', predicts: checkRequirements, subject: 'the units that the daemons require' },
@@ -186,7 +193,7 @@ export const checks: readonly Row[] = [
   { cost: 'dear', predicts: checkSharedStorage, subject: 'storage that the boot takes from the cluster' },
 
   // Compare what runs with what is saved.
-  { cost: 'dear', predicts: ifConfParses(checkRingSettings), subject: 'the settings of the running corosync' },
+  { cost: 'dear', predicts: checkRingSettings, subject: 'the settings of the running corosync' },
   { cost: 'dear', predicts: checkKey, subject: 'the key of corosync' },
   { cost: 'dear', predicts: checkWayToPeers, subject: 'the routes to the peers' },
   { cost: 'dear', predicts: checkFirewall, subject: 'the saved firewall' },

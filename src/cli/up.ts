@@ -169,7 +169,7 @@ async function concludeRun(call: UpCall, ports: Ports, { result, outputs, file, 
   if (!dryRun) {
     await keepRecords(call, report, call.usesBootFile ? (follower.taken ?? file.toKeep) : undefined);
     if (result.outcome !== 'interrupted' && !result.lostSystemd) await refreshAfterRun(call, ports);
-    if (call.usesBootFile && endsWell(result)) await call.within(diskLimit, noteGoodStart(file.config, ports));
+    if (call.usesBootFile && endsWell(result)) await call.within(diskLimit, noteGoodStart(file.config, ports, report));
     await leaveToAdministrator(call, result.outcome, report, ports);
   }
 

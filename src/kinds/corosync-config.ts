@@ -8,19 +8,22 @@
  * muster checks again when links, addresses or corosync.conf change. It also polls, because no event says when a host
  * name begins to resolve.
  */
+import { dirname } from 'node:path';
 import * as z from 'zod/mini';
-import { bindNetworks, clusterNodes, corosyncConfPath, usualConf } from '../cluster/corosync-conf.ts';
+import { bindNetworks, clusterNodes, confSections, corosyncConfPath, usualConf } from '../cluster/corosync-conf.ts';
 import { corosync } from '../cluster/units.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
 import { clauses } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
-import { lastChangeOf, wallTimeOf } from '../outlook/changes.ts';
+import { filesBelow } from '../outlook/changes.ts';
+import { cachedDaily } from '../outlook/daily-cache.ts';
 import { atLeastOf, lost, notKnown, returns, unlessLost, type Outlook, type RunningNode } from '../outlook/outlook.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { met, polledKind, unmet, type Observation, type PartSpec } from './condition.ts';
-import { testConfig } from './corosync-test.ts';
+import { logFilesOf } from './corosync-quiet.ts';
+import { testConfig, testConfigQuietly } from './corosync-test.ts';
 import { isInNetwork, linksNow, localLinks, readLinks } from './ip.ts';
 import { addressesOf, nodeByHostname, onChange, watchConf } from './peers.ts';
 import { checkRingAddresses, describeMissingCarrier, resolveRings, ringHint } from './ring-addresses.ts';
@@ -155,19 +158,32 @@ async function isMadeBySystemd(folder: string, { commands }: Ports, signal: Abor
 // The following functions predict whether corosync will accept corosync.conf and find its ring address after a reboot.
 
 /** Besides corosync.conf, a change to one of these paths can alter the result of `corosync -t`. */
-const testDependsOn = ['/etc/corosync', '/etc/hosts', '/etc/hostname', '/usr/sbin/corosync'];
+const testDependsOn = ['/etc/corosync', '/etc/hosts', '/etc/hostname', '/etc/nsswitch.conf', '/usr/sbin/corosync'];
+
+/** The daemon writes into its folders, so only their presence is an input. */
+async function testDaily(node: RunningNode): ReturnType<typeof testConfigQuietly> {
+  const { files } = node.ports;
+  const path = await corosyncConfPath(files);
+  const text = (await files.read(path)) ?? '';
+  const settings = (key: string) => confSections(text).flatMap(({ values }) => values.get(key) ?? []);
+  const paths = await filesBelow([path, ...settings('keyfile'), ...testDependsOn], files);
+
+  const folders = ['/var/lib/corosync', ...settings('state_dir'), ...logFilesOf(text).map(dirname)];
+  const values = [
+    await Promise.all(folders.map(folder => files.type(folder))),
+    await files.read('/proc/sys/kernel/hostname'),
+    // DHCP clients write this file again at each renewal.
+    await files.read('/etc/resolv.conf'),
+  ];
+  return cachedDaily({ key: 'corosync -t', paths, values, isAlarm: ({ status }) => status !== 'met' }, node, () =>
+    testConfigQuietly({ path, text }, node),
+  );
+}
 
 /** Says why corosync would refuse corosync.conf at the next boot. Returns undefined if corosync would accept it. */
 async function refusalOutlook(node: RunningNode): Promise<Outlook | undefined> {
   const { ports, signal } = node;
-  const path = await corosyncConfPath(ports.files);
-  // `corosync -t` writes a line to the journal. So monitoring, which runs every minute, skips it if corosync runs and
-  // its files have not changed since its start.
-  if (!node.isThorough && (await runsWithThese([path, ...testDependsOn], node))) return undefined;
-
-  const text = (await ports.files.read(path)) ?? '';
-  const tested = await testConfig({ path, text }, ports, briefLimit, signal);
-  const { status, reason, hint = '', isUnproved, missingFolder } = tested;
+  const { status, reason, hint = '', isUnproved, missingFolder } = await testDaily(node);
   if (status === 'met') return undefined;
   if (missingFolder !== undefined && (await isMadeBySystemd(missingFolder, ports, signal))) return undefined;
   if (status === 'broken') return lost('program-missing', reason, hint);
@@ -177,14 +193,6 @@ async function refusalOutlook(node: RunningNode): Promise<Outlook | undefined> {
   const needsNetwork = /does not resolve|No valid name found|No interfaces defined/.test(reason);
   if (isUnproved || (needsNetwork && !node.isClusterUp)) return notKnown(reason);
   return lost('corosync-refuses', reason, hint);
-}
-
-/** True if corosync runs, and none of these paths has changed since its start. */
-async function runsWithThese(paths: readonly string[], { ports, ...node }: RunningNode): Promise<boolean> {
-  const unit = await node.unit(corosync);
-  const startedAt = wallTimeOf(unit.inactiveExitAt, ports.clock);
-  const changes = await Promise.all(paths.map(path => lastChangeOf(path, ports.files)));
-  return isUp(unit) && Math.max(...changes) <= startedAt;
 }
 
 /** Predicts whether this node has a ring address after a reboot. One ring is enough. */

@@ -7,8 +7,10 @@ import { corosync } from '../cluster/units.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { ReasonCode } from '../lib/reason-code.ts';
 import { shellQuote } from '../lib/shell.ts';
+import type { Asker } from '../outlook/owners.ts';
 import type { CommandResult, Ports } from '../ports.ts';
 import { broken, met, unknown, unmet, type Observation } from './condition.ts';
+import { notInstalled, runWithoutLogs } from './corosync-quiet.ts';
 
 interface ConfFile {
   readonly path: string;
@@ -28,15 +30,26 @@ interface Tested extends Observation {
   readonly mayLackRing?: true;
 }
 
+function testCommand({ path }: ConfFile): string[] {
+  return ['corosync', '-t', ...(path === usualConf ? [] : ['-c', path])];
+}
+
+/** Tests the file for a forecast. Throws if corosync gives no answer. */
+export async function testConfigQuietly(conf: ConfFile, asker: Asker): Promise<Tested> {
+  const result = await runWithoutLogs(testCommand(conf), conf, asker);
+  if (result.exitCode === 0) return met(`${conf.path} is valid`);
+  if (result.exitCode === notInstalled) return broken('corosync is not installed', installHints.corosync);
+  return invalid(result, conf, { message: reasonFrom(`${result.stderr}\n${result.stdout}`), isFromLog: false });
+}
+
 export async function testConfig(
   conf: ConfFile,
   ports: Ports,
   timeout: Milliseconds,
   signal: AbortSignal,
 ): Promise<Tested> {
-  const argv = ['corosync', '-t', ...(conf.path === usualConf ? [] : ['-c', conf.path])];
   const since = ports.clock.wallTime();
-  const result = await ports.commands.run(argv, { timeout, signal, outside: true });
+  const result = await ports.commands.run(testCommand(conf), { timeout, signal, outside: true });
   if (result.exitCode === 0) return met(`${conf.path} is valid`);
   if (result.spawnError === 'ENOENT') return broken('corosync is not installed', installHints.corosync);
   if (result.spawnError !== undefined)

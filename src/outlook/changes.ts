@@ -27,3 +27,19 @@ export async function lastChangeOf(
 export function wallTimeOf(sinceBoot: Milliseconds, clock: Clock): Milliseconds {
   return clock.wallTime().getTime() - (clock.now() - sinceBoot);
 }
+
+const isBackup = /(~|\.(bak|old|orig|swp|dpkg-\w+|rpm(new|save)))$|^\./;
+
+/** Lists the files and links at or under these paths, without backups and without the scripts that wicked brings. */
+export async function filesBelow(paths: readonly string[], files: Pick<Files, 'entry' | 'list'>): Promise<string[]> {
+  const listing = paths.map(async path => {
+    const entry = await files.entry(path);
+    if (entry?.type !== 'directory') return entry ? [path] : [];
+    const names = ((await files.list(path)) ?? []).filter(name => !isBackup.test(name) && name !== 'scripts');
+    return filesBelow(
+      names.map(name => `${path}/${name}`),
+      files,
+    );
+  });
+  return (await Promise.all(listing)).flat();
+}

@@ -32,9 +32,19 @@ async function listeningUnit(socket: Socket, node: RunningNode): Promise<string 
 async function listeningProcesses(socket: Socket, node: RunningNode): Promise<string[]> {
   const family = 'path' in socket ? 'unix' : 'tcp';
   const listeners = await node.once(`${family} listeners`, () =>
-    readListeners(family, node.ports.commands, node.signal),
+    readListeners(family, failingOnTimeout(node.ports.commands), node.signal),
   );
   return listeners.filter(({ address }) => isAddressOf(socket, address)).flatMap(({ pids }) => pids);
+}
+
+/** The empty list of a program that has timed out would otherwise clear an alarm. */
+function failingOnTimeout(commands: Commands): Commands {
+  const run: Commands['run'] = async (argv, options) => {
+    const result = await commands.run(argv, options);
+    if (result.timedOut) throw new Error(`${argv[0] ?? ''} gave no answer`);
+    return result;
+  };
+  return { ...commands, run };
 }
 
 export interface Listener {
@@ -68,7 +78,9 @@ export async function readListeners(
 const listedProcess = /\(".{0,15}",pid=(\d+),fd=\d+\)/g;
 
 async function socketUnitOf(socket: Socket, node: RunningNode): Promise<string | undefined> {
-  const rows = await node.once('socket units', () => listSocketUnits(node.ports.commands, node.signal));
+  const rows = await node.once('socket units', () =>
+    listSocketUnits(failingOnTimeout(node.ports.commands), node.signal),
+  );
   return rows.find(([address = '']) => isAddressOf(socket, address))?.find(word => /^[^/]+\.socket$/.test(word));
 }
 

@@ -88,6 +88,7 @@ export interface RunningNode {
   /**
    * Returns the result of this prerequisite in the last recorded boot. `changed` means that it was met, but a
    * configuration file in `dependsOn` has changed since. `never` means that muster has no result for it from that boot.
+   * `late` means that it was met, but perhaps only with somebody's help.
    */
   lastBoot(dependsOn: readonly string[]): Promise<'met' | 'changed' | 'late' | 'missed' | 'never'>;
 }
@@ -101,7 +102,11 @@ export function orRemove(remedy: string, { toRemove }: RunningNode): string {
  * since. Otherwise the prediction is unknown. It serves where muster cannot read what provides the prerequisite.
  */
 export async function byLastBoot(node: RunningNode, reason: string, dependsOn: readonly string[]): Promise<Outlook> {
-  return (await node.lastBoot(dependsOn)) === 'met' ? returns : notKnown(reason);
+  const lastResult = await node.lastBoot(dependsOn);
+  if (lastResult === 'met') return returns;
+  return notKnown(
+    lastResult === 'late' ? `${reason}; the last boot is no proof, because it may have had help` : reason,
+  );
 }
 
 /**

@@ -12,6 +12,7 @@ import {
   type Outlook,
   type RunningNode,
 } from './outlook.ts';
+import { outputOf } from './owners.ts';
 import { serviceStartingAt } from './units.ts';
 
 const ownTmpfiles = '/etc/tmpfiles.d';
@@ -26,7 +27,7 @@ export async function pathOutlook(given: string, node: RunningNode, neededBy?: s
     return byLastBoot(node, `the kernel makes ${given}`, ['/etc/modules-load.d', '/etc/modules']);
 
   const holders = (await mountTable(node)).filter(mount => `${path}/`.startsWith(`${mount.path}/`));
-  const holder = holders.sort((one, other) => one.path.length - other.path.length).at(-1);
+  const holder = holders.sort((left, right) => left.path.length - right.path.length).at(-1);
   if (holder && path !== holder.path && /^(tmpfs|ramfs)$/.test(holder.type))
     return volatileOutlook({ path, folder: holder.path, neededBy }, node);
   if (path.startsWith('/tmp/') && (await tmpfilesLines(node)).some(line => line.type === 'D' && line.path === '/tmp'))
@@ -83,8 +84,7 @@ interface TmpfilesLine {
 
 function tmpfilesLines(node: RunningNode): Promise<TmpfilesLine[]> {
   return node.once('tmpfiles', async () => {
-    const argv = ['systemd-tmpfiles', '--cat-config'];
-    const { stdout } = await node.ports.commands.run(argv, { timeout: 10_000, signal: node.signal });
+    const stdout = await outputOf(['systemd-tmpfiles', '--cat-config'], node);
     return [...stdout.matchAll(/^[ \t]*([A-Za-z])\S*[ \t]+"?([/%][^\s"]*)/gm)].map(([, type = '', path = '']) => ({
       type,
       path: path.replace(/^(%t|\/var\/run)(?=\/)/, '/run').replace(/\/+$/, ''),

@@ -18,6 +18,7 @@ import {
   type Outlook,
   type RunningNode,
 } from './outlook.ts';
+import { outputOf } from './owners.ts';
 
 const bootTarget = 'multi-user.target';
 /**
@@ -204,10 +205,10 @@ interface Start {
  * Reads when each service began and finished starting. It uses one `systemctl show '*.service'`, which is cheaper than
  * a request to systemd for each service.
  */
-async function readStarts({ ports, signal }: RunningNode): Promise<Start[]> {
+async function readStarts(node: RunningNode): Promise<Start[]> {
   const times = ['InactiveExit', 'ActiveEnter', 'InactiveEnter'].map(name => `${name}TimestampMonotonic`);
   const argv = ['systemctl', 'show', '--all', `--property=Id,${times.join(',')}`, '*.service'];
-  const { stdout } = await ports.commands.run(argv, { timeout: 10_000, signal });
+  const stdout = await outputOf(argv, node);
 
   return stdout.split('\n\n').flatMap(block => {
     const value = (key: string) => new RegExp(`^${key}=(.*)$`, 'm').exec(block)?.[1] ?? '';

@@ -8,7 +8,7 @@ import { readParked, readWaited } from '../gate/parked-list.ts';
 import { removeLoginMessage } from '../gate/pointers.ts';
 import { gateUnit } from '../gate/units.ts';
 import { corosync, pacemaker, pacemakerRemote } from '../cluster/units.ts';
-import { goodStartPath } from '../checks/boot/good-start.ts';
+import { goodStartPath } from '../checks/boot/start-note.ts';
 import { lastValidPath } from '../config/last-valid.ts';
 import { guardFiles, guardFolder } from '../engine/guard.ts';
 import { shellQuote } from '../lib/shell.ts';

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { goodStartPath } from '../../src/checks/boot/good-start.ts';
+import { goodStartPath } from '../../src/checks/boot/start-note.ts';
 import { memoPath } from '../../src/checks/memo.ts';
 import { readConfig } from '../../src/config/read-config.ts';
 import { pathInThisBoot, readParked } from '../../src/gate/parked-list.ts';

@@ -8,12 +8,14 @@ import { describeSpec, leavesOf } from '../../kinds/spec.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { millisecondsOf } from '../../lib/iso-time.ts';
 import { lastChangeOf } from '../../outlook/changes.ts';
-import type { RunningNode } from '../../outlook/outlook.ts';
-import { bootOf } from '../../report/boot-so-far.ts';
+import { unitFolder, type RunningNode } from '../../outlook/outlook.ts';
 import type { Report, ReportedPrerequisite } from '../../report/report.ts';
 import { wholeBoot } from '../../report/whole-boot.ts';
 import { isUp } from '../../systemd/systemd.ts';
 import { look, type NodeFacts } from '../node-facts.ts';
+import { isOfArea, mayHaveHadHelp } from './boot-help.ts';
+import { readNote } from './start-note.ts';
+import { mayHaveLostUnit } from './unit-changes.ts';
 
 export interface BootQuestion extends Pick<RunningNode, 'ports' | 'signal' | 'isThorough'> {
   readonly config: Config;
@@ -39,7 +41,7 @@ export async function bootNodeOf(question: BootQuestion): Promise<BootNode> {
   const { config, ports, signal } = question;
   const facts = look(config, ports, { signal, network: ports.network });
   const lastDaemon = lastOfTheCluster(facts.services) ?? facts.services[0] ?? bootUnit;
-  const started = prerequisiteUnits(config).filter(one => one.started);
+  const started = prerequisiteUnits(config).filter(unit => unit.started);
   const leaves = config.prerequisites.flatMap(({ spec }) => leavesOf(spec));
   return {
     ...question,
@@ -58,35 +60,41 @@ export async function bootNodeOf(question: BootQuestion): Promise<BootNode> {
   };
 }
 
-/**
- * If the last boot waited longer than this for a prerequisite, an administrator may have fixed it by hand. That boot
- * then does not prove that the next one will work.
- */
-const unattended: Milliseconds = 120_000;
-
-/** Returns how long the boot has waited for one prerequisite, in all its runs together. */
-function waitedInBoot({ name, waitedMs }: ReportedPrerequisite, run: Report): Milliseconds {
-  const waits = bootOf(run)?.waits.filter(wait => wait.kind === 'prerequisite' && wait.name === name) ?? [];
-  const total = waits.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
-  return Math.max(waitedMs, total);
-}
-
 /** Reports up to version 0.3.0 have no quotes around the arguments of a command. */
 const withoutQuotes = (text: string): string => text.replaceAll(/'\\''|'/g, '');
 
+export function findInReport({ spec }: Prerequisite, run: Report | undefined): ReportedPrerequisite | undefined {
+  const text = withoutQuotes(describeSpec(spec));
+  return run?.prerequisites.find(entry => withoutQuotes(entry.text) === text);
+}
+
 /** Returns the node as one prerequisite sees it, with the result that it had at the last boot. */
-export function seenBy({ name, spec, implicit }: Prerequisite, node: BootNode): BootNode {
-  async function lastBoot(dependsOn: readonly string[]): ReturnType<RunningNode['lastBoot']> {
-    const run = await node.lastBootRun();
-    const text = withoutQuotes(describeSpec(spec));
-    const then = run?.prerequisites.find(one => withoutQuotes(one.text) === text);
+export function seenBy(prerequisite: Prerequisite, node: BootNode): BootNode {
+  const { name, implicit } = prerequisite;
+  const toRemove = implicit ? '' : `remove ${name} from the prerequisites`;
+  return { ...node, name, toRemove, lastBoot: dependsOn => resultAtLastBoot(prerequisite, dependsOn, node) };
+}
 
-    if (run === undefined || then === undefined) return 'never';
-    if (then.state !== 'met') return 'missed';
-    if (waitedInBoot(then, run) > unattended) return 'late';
-    const changes = dependsOn.map(path => node.once(`change of ${path}`, () => lastChangeOf(path, node.ports.files)));
-    return Math.max(0, ...(await Promise.all(changes))) > millisecondsOf(wholeBoot(run).startedAt) ? 'changed' : 'met';
-  }
+async function resultAtLastBoot(
+  prerequisite: Prerequisite,
+  dependsOn: readonly string[],
+  node: BootNode,
+): ReturnType<RunningNode['lastBoot']> {
+  const run = await node.lastBootRun();
+  const entry = findInReport(prerequisite, run);
+  if (run === undefined || entry === undefined) return 'never';
+  if (entry.state !== 'met') return 'missed';
 
-  return { ...node, name, toRemove: implicit ? '' : `remove ${name} from the prerequisites`, lastBoot };
+  const { boot } = (await readNote(node)) ?? {};
+  const bootTime = millisecondsOf(wholeBoot(run).startedAt);
+  const hasChanged = async (path: string): Promise<boolean> => {
+    // An optional prerequisite cannot keep the node down, so a new unit is no reason for doubt.
+    if (path === unitFolder && !prerequisite.required)
+      return node.once('lost unit', () => mayHaveLostUnit(boot?.unitFiles, bootTime, node));
+    return (await node.once(`change of ${path}`, () => lastChangeOf(path, node.ports.files))) > bootTime;
+  };
+  if ((await Promise.all(dependsOn.map(hasChanged))).includes(true)) return 'changed';
+
+  const lacksNetworkProof = isOfArea(entry, 'network') && boot?.unproved.network !== undefined;
+  return lacksNetworkProof || mayHaveHadHelp(entry, run) ? 'late' : 'met';
 }

@@ -4,8 +4,8 @@ import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
 import { deviceOutlook, isOnIscsi } from '../../outlook/devices.ts';
 import { fstabOf, ofEveryBoot } from '../../outlook/mounts.ts';
 import { askOwner, withEmptyRun } from '../../outlook/owners.ts';
-import { collect } from '../node-facts.ts';
-import { alarm, waitsForPrerequisite, type Result } from '../result.ts';
+import { cannotKnow, combine, failed, notApplicable, passed, type Outcome } from '../outcome.ts';
+import { alarm, waitsForPrerequisite } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
 import { vitalPrerequisites } from './prerequisites.ts';
 import { providerOf } from './shared-storage.ts';
@@ -16,42 +16,61 @@ import { providerOf } from './shared-storage.ts';
  */
 const ofNetwork = /^(fuse\.)?(gfs2?|ocfs2|lustre|nfs4?|cifs|smb3|ceph|glusterfs|sshfs|davfs)$/;
 
-export async function checkFstab(node: BootNode): Promise<Result[]> {
-  // A node whose cluster is down may be an image without its storage.
-  if (!node.isClusterUp) return [];
+export async function checkFstab(node: BootNode): Promise<Outcome> {
   const vital = vitalPrerequisites(node.config);
-  const awaited = prerequisiteUnits(node.config).filter(one => !one.alternative && vital.includes(one.prerequisite));
+  const awaited = prerequisiteUnits(node.config).filter(
+    ({ alternative, prerequisite }) => !alternative && vital.includes(prerequisite),
+  );
+  const checking = (await fstabOf(node)).map(line =>
+    checkLine(line, awaited.find(({ unit }) => unit === line.unit)?.prerequisite.name, node),
+  );
+  return combine(await Promise.all(checking));
+}
 
-  return collect(await fstabOf(node), async line => {
-    const mounts = `${fstabPath} mounts ${line.path} from ${line.source}`;
-    if (isVital(line)) {
-      const fault = (await faultOfDevice(line, node)) ?? (await faultOfOptions(line, node));
-      return fault
-        ? [
-            alarm(
-              'mount-not-at-boot',
-              `the boot would end in emergency mode, because ${mounts}, ${fault.words}`,
-              fault.remedy,
-            ),
-          ]
-        : [];
-    }
-    const name = awaited.find(({ unit }) => unit === line.unit)?.prerequisite.name;
-    if (name === undefined) return [];
-    const fault = await faultOfOptions(line, node);
-    return fault
-      ? [alarm('mount-not-at-boot', `${name}: ${mounts}, ${fault.words}`, fault.remedy, waitsForPrerequisite(name))]
-      : [];
-  });
+async function checkLine(line: Mount, prerequisite: string | undefined, node: BootNode): Promise<Outcome> {
+  const mounts = `${fstabPath} mounts ${line.path} from ${line.source}`;
+  const stopsBoot = isVital(line) || (await isOptionIgnored(line, node));
+  if (!stopsBoot && prerequisite === undefined) return notApplicable;
+
+  const ofDevice = stopsBoot ? await faultOfDevice(line, node) : undefined;
+  const fault = ofDevice ?? (await faultOfOptions(line, node));
+  if (fault === undefined)
+    return (await fitsMountPoint(line, node)) ? passed : cannotKnow(`${mounts}, but only one of them is a folder`);
+  // A node whose cluster is down may be an image without its storage.
+  if (!node.isClusterUp) return cannotKnow(`${mounts}, ${fault.words}`);
+
+  if (prerequisite !== undefined && !stopsBoot) {
+    const message = `${prerequisite}: ${mounts}, ${fault.words}`;
+    return failed(alarm('mount-not-at-boot', message, fault.remedy, waitsForPrerequisite(prerequisite)));
+  }
+  const message = `the boot would end in emergency mode, because ${mounts}, ${fault.words}`;
+  return failed(alarm('mount-not-at-boot', message, fault.remedy));
+}
+
+const otherTarget = /^x-systemd\.(wanted|required)-by=/;
+
+/** The systemd of RHEL 8 ignores `x-systemd.wanted-by=`, so local-fs.target still requires such a mount. */
+async function isOptionIgnored(line: Mount, node: BootNode): Promise<boolean> {
+  if (!isVital({ ...line, options: line.options.filter(option => !otherTarget.test(option)) })) return false;
+  const { requiredBy, fragmentPath } = await node.unit(line.unit ?? '');
+  if (!requiredBy.includes('local-fs.target')) return false;
+  // The unit may stem from an earlier form of the line.
+  return /^Options=.*x-systemd\.(wanted|required)-by=/m.test((await node.files.read(fragmentPath)) ?? '');
+}
+
+/** The kernel mounts a folder only on a folder. systemd creates a missing mount point, or a missing source as a folder. */
+async function fitsMountPoint(line: Mount, { files }: BootNode): Promise<boolean> {
+  if (!isBind(line) && line.type !== 'tmpfs') return true;
+  const target = await files.type(line.path);
+  const source = isBind(line) ? await files.type(line.source) : undefined;
+  return target === undefined || (target === 'directory') === ((source ?? 'directory') === 'directory');
 }
 
 /** True if local-fs.target fails when the mount of this line fails. */
 export function isVital(line: Mount): boolean {
   if (ofEveryBoot.test(line.path) || ofNetwork.test(line.type) || isNoauto(line) || isAutomount(line)) return false;
   if (line.options.includes('x-systemd.required-by=local-fs.target')) return true;
-  return !line.options.some(option =>
-    /^(nofail|_netdev|x-initrd\.mount|x-systemd\.(wanted|required)-by=.*)$/.test(option),
-  );
+  return !line.options.some(option => /^(nofail|_netdev|x-initrd\.mount)$/.test(option) || otherTarget.test(option));
 }
 
 type Fault = Readonly<Record<'words' | 'remedy', string>>;

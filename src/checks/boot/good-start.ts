@@ -1,63 +1,102 @@
 /**
- * Notes the state of the inputs after a good start, and names those that have changed since. A file that is older than
- * the start of its reader needs no note, so this also works on a node that muster has never started.
+ * Notes the state of the inputs that a start has proved, and names those that have changed since. The time of a file
+ * shows whether its reader has started with it, so muster does nothing before a start, and this also works on a node
+ * that muster has never started.
  */
 import { hash } from 'node:crypto';
-import * as z from 'zod/mini';
+import { dirname } from 'node:path';
 import { corosync, lastOfTheCluster } from '../../cluster/units.ts';
 import type { Config } from '../../config/config.ts';
-import { logError } from '../../lib/debug-log.ts';
+import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { joinNames, mostNamed } from '../../lib/text.ts';
 import { wallTimeOf } from '../../outlook/changes.ts';
+import { changeTimeOf } from '../../outlook/daily-cache.ts';
 import type { Ports } from '../../ports.ts';
+import { bootOf, earlierOf } from '../../report/boot-so-far.ts';
+import type { Report } from '../../report/report.ts';
 import { isUp } from '../../systemd/systemd.ts';
 import { collect, look, type NodeFacts } from '../node-facts.ts';
-import type { Result } from '../result.ts';
+import { cannotKnow, combine, passed, type Outcome } from '../outcome.ts';
+import { nothingProved, unprovedAreas } from './boot-help.ts';
 import type { BootNode } from './boot-node.ts';
-import { inputsOf, isOfTheBoot, usualKey, type Input } from './inputs.ts';
+import { areaOf, inputsOf, type Input } from './inputs.ts';
+import { hasPeers, hasSeenNoPeer, runningRing } from './running-corosync.ts';
+import { goodStartPath, readNote, type BootProof, type Note } from './start-note.ts';
+import { withoutLayout } from './unchecked-text.ts';
+import { listUnitFiles } from './unit-changes.ts';
 
-/** It has digests of keys, so only root may read it. */
-export const goodStartPath = '/var/lib/muster/good-start.json';
+type Node = NodeFacts & Pick<BootNode, 'ports' | 'signal'>;
 
-const noteSchema = z.object({
-  schema: z.literal('muster.good-start/1'),
-  /** The invocation id of the corosync, or else pacemaker_remote, that has started with these files. */
-  start: z.string(),
-  bootId: z.string(),
-  states: z.record(z.string(), z.string()),
-});
-type Note = z.infer<typeof noteSchema>;
-type Node = NodeFacts & Pick<BootNode, 'ports'>;
-
-/** Does nothing while the cluster is down. Never rejects, because a missing note only makes a verdict `unknown`. */
-export function noteGoodStart(config: Config, ports: Ports): Promise<void> {
-  return writeNote({ ...look(config, ports), ports }).catch(logError);
+/**
+ * `run` has started the cluster. Does nothing while the cluster is down. Never rejects, because a missing note only
+ * makes a verdict `unknown`.
+ */
+export function noteGoodStart(config: Config, ports: Ports, run?: Report): Promise<void> {
+  const { signal } = new AbortController();
+  return writeNote({ ...look(config, ports), ports, signal }, run).catch(logError);
 }
 
-async function writeNote(node: Node): Promise<void> {
+async function writeNote(node: Node, run: Report | undefined): Promise<void> {
   const last = lastOfTheCluster(node.services);
   if (last === undefined || !isUp(await node.unit(last))) return;
   const { invocationId: start } = await node.unit(node.services.includes(corosync) ? corosync : last);
-  const earlier = await readNote(node);
+  const [earlier, bootId] = await Promise.all([readNote(node), readBootId(node)]);
   if (earlier?.start === start) return;
 
-  const bootId = (await node.files.read('/proc/sys/kernel/random/boot_id'))?.trim() ?? '';
-  const note: Note = {
-    schema: 'muster.good-start/1',
-    start,
-    bootId,
-    states: await provenStates(earlier, bootId, node),
-  };
+  // A later start does not change what its boot has proved.
+  const isSameBoot = earlier?.bootId === bootId;
+  const boot = run && !isSameBoot ? await proofByRun(run, node) : await proofByNote(node);
+  const states = { ...(await unprovedRemovals(boot, isSameBoot, node)), ...(await provedStates(boot, node)) };
+  const note: Note = { schema: 'muster.good-start/1', start, bootId, states, boot };
   await node.ports.files.write(goodStartPath, JSON.stringify(note), 0o600);
 }
 
-async function provenStates(earlier: Note | undefined, bootId: string, node: Node): Promise<Note['states']> {
-  // Only a boot proves that it can do without a file that was removed.
-  const ofThisBoot = earlier?.bootId === bootId ? Object.entries(earlier.states) : [];
-  const states = Object.fromEntries(ofThisBoot.filter(([path]) => isOfTheBoot(path)));
+async function readBootId({ files }: Node): Promise<string> {
+  return (await files.read('/proc/sys/kernel/random/boot_id'))?.trim() ?? '';
+}
+
+async function proofByRun(run: Report, node: Node): Promise<BootProof> {
+  const boot = bootOf(run);
+  if (boot === undefined || earlierOf(run)?.isOver) return proofByNote(node);
+
+  const waitBeganAt = boot.waits.length > 0 ? node.ports.clock.now() - boot.tookMs : undefined;
+  const unproved = unprovedAreas(run);
+  if (await hasSeenNoPeer(node).catch(logErrorAndUse(true))) unproved.network = 'saw no other node';
+  return { unproved, waitBeganAt, unitFiles: await listUnitFiles(node.files) };
+}
+
+const withoutGoodStart: BootProof = { unproved: nothingProved('did not end with a good start by muster') };
+
+/** A boot from before the first note counts as proof, because muster knows nothing against it. */
+async function proofByNote(node: Node): Promise<BootProof> {
+  const note = await readNote(node);
+  if (note && note.bootId !== (await readBootId(node))) return withoutGoodStart;
+  return note?.boot ?? { unproved: {} };
+}
+
+function whyUnproved(path: string, { unproved }: BootProof): string | undefined {
+  const area = areaOf(path);
+  return area && unproved[area];
+}
+
+/** Only a boot proves that it can do without a file of the network. */
+async function unprovedRemovals(boot: BootProof, isSameBoot: boolean, node: Node): Promise<Note['states']> {
+  const states: Note['states'] = {};
+  for (const [path, state] of Object.entries((await readNote(node))?.states ?? {})) {
+    if (areaOf(path) === undefined || (await node.files.entry(path))) continue;
+    const mayBeRepair = (await changeTimeOf(dirname(path), node.files)) > waitTimeOf(boot, node);
+    if (isSameBoot || mayBeRepair || whyUnproved(path, boot) !== undefined) states[path] = state;
+  }
+  return states;
+}
+
+/** A file that this start has not proved keeps the state that an earlier one has. */
+async function provedStates(boot: BootProof, node: Node): Promise<Note['states']> {
+  const earlier = await readNote(node);
+  const states: Note['states'] = {};
   for (const input of await inputsOf(node)) {
-    const isRead = (await node.files.type(input.path)) === 'directory' || (await isOlderThanStart(input, node));
+    const isRead = (await node.files.type(input.path)) === 'directory' || (await isProved(input, boot, node));
     const kept = input.isCompared ? undefined : earlier?.states[input.path];
     const state = isRead ? await stateOf(input, node) : kept;
     if (state) states[input.path] = state;
@@ -65,53 +104,57 @@ async function provenStates(earlier: Note | undefined, bootId: string, node: Nod
   return states;
 }
 
-function readNote(node: Node): Promise<Note | undefined> {
-  const read = async () => noteSchema.parse(JSON.parse((await node.saved.read(goodStartPath)) ?? ''));
-  return node.once('good start', () => read().catch(logError));
+async function isProved(input: Input, boot: BootProof, node: Node): Promise<boolean> {
+  if (whyUnproved(input.path, boot) !== undefined || !(await isOlderThanStart(input, node))) return false;
+  return input.reader !== undefined || (await changeTimeOf(input.path, node.files)) <= waitTimeOf(boot, node);
 }
 
-export async function checkChanges(node: BootNode): Promise<Result[]> {
+function waitTimeOf({ waitBeganAt = Infinity }: BootProof, { ports }: Node): Milliseconds {
+  return wallTimeOf(waitBeganAt, ports.clock);
+}
+
+export async function checkChanges(node: BootNode): Promise<Outcome> {
   const [note, inputs, daemon] = await Promise.all([readNote(node), inputsOf(node), node.unit(node.lastDaemon)]);
   // Monitoring repeats the checks if one of these changes. The folders do when a program is removed.
   await Promise.all([...inputs.map(({ path }) => path), '/usr/bin', '/usr/sbin'].map(path => node.files.entry(path)));
   if (note === undefined && !node.isClusterUp && daemon.activeEnterAt === 0)
-    return [{ doubt: 'muster has not seen the cluster run on this node' }];
+    return cannotKnow('muster has not seen the cluster run on this node');
 
   const { states = {} } = note ?? {};
-  const isRunning = isUp(await node.unit(corosync));
-  const open = inputs.filter(({ isCompared }) => !isCompared || !isRunning);
+  const boot = await proofByNote(node);
+  const canCompare = (await hasPeers(node)) ? (await runningRing(node)) !== undefined : isUp(await node.unit(corosync));
+  const open = inputs.filter(({ isCompared }) => !isCompared || !canCompare);
   const changed = await collect(open, async input =>
-    (await hasChanged(input, states[input.path], node)) ? [input.path] : [],
+    (await isProved(input, boot, node)) || (await isAsNoted(input, note, node)) ? [] : [input.path],
   );
   const others = Object.keys(states).filter(path => !inputs.some(input => input.path === path));
   const removed = await collect(others, async path => ((await node.files.entry(path)) ? [] : [path]));
 
-  const paths = [...new Set([...changed, ...removed])];
-  if (paths.length === 0) return [];
-  return [
-    {
-      doubt: `${joinNames(paths, mostNamed)} ${paths.length === 1 ? 'has' : 'have'} changed since the last good start`,
-    },
-  ];
+  const byReason = Map.groupBy(new Set([...changed, ...removed]), path => whyUnproved(path, boot));
+  return byReason.size === 0 ? passed : combine([...byReason].map(([reason, paths]) => doubtAbout(paths, reason)));
 }
 
-async function hasChanged(input: Input, noted: string | undefined, node: Node): Promise<boolean> {
-  if (await isOlderThanStart(input, node)) return false;
+function doubtAbout(paths: readonly string[], whyBootIsNoProof: string | undefined): Outcome {
+  const names = joinNames(paths, mostNamed);
+  if (whyBootIsNoProof !== undefined)
+    return cannotKnow(`no boot has proved ${names}, because the last one ${whyBootIsNoProof}`);
+  return cannotKnow(`${names} ${paths.length === 1 ? 'has' : 'have'} changed since the last good start`);
+}
+
+async function isAsNoted(input: Input, note: Note | undefined, node: Node): Promise<boolean> {
+  const noted = note?.states[input.path];
   // The daemons write into their folders, so the time of a folder says nothing.
-  if (noted === undefined && (await node.files.type(input.path)) === 'directory') return false;
-  return (await stateOf(input, node)) !== (noted ?? '');
+  if (noted === undefined && (await node.files.type(input.path)) === 'directory') return true;
+  if ((await stateOf(input, node)) === (noted ?? '')) return true;
+  // Version 0.4.0 has noted scripts and files of the network in this form.
+  return note?.boot === undefined && noted === (await stateOf({ ...input, unchecked: withoutLayout }, node));
 }
 
 /** Compares the saved key with the one that the running corosync has read from `runningPath` at its start. */
-export async function compareKey(
-  key: Input,
-  runningPath: string | undefined,
-  node: Node,
-): Promise<'same' | 'other' | 'unproved'> {
-  const path = runningPath ?? usualKey;
-  if (key.path === path && (await isOlderThanStart(key, node))) return 'same';
+export async function compareKey(key: Input, runningPath: string, node: Node): Promise<'same' | 'other' | 'unproved'> {
+  if (key.path === runningPath && (await isOlderThanStart(key, node))) return 'same';
   const [note, { invocationId }] = await Promise.all([readNote(node), node.unit(corosync)]);
-  const noted = note?.start === invocationId ? note.states[path] : undefined;
+  const noted = note?.start === invocationId ? note.states[runningPath] : undefined;
   if (noted === undefined) return 'unproved';
   return noted === (await stateOf(key, node)) ? 'same' : 'other';
 }
@@ -125,11 +168,9 @@ async function stateOf({ path, unchecked }: Input, { files, saved }: Node): Prom
   return part === '' ? '' : hash('sha256', part);
 }
 
-async function isOlderThanStart({ path, reader }: Input, node: Node): Promise<boolean> {
-  const { files } = node;
-  const entry = await files.entry(path);
-  const target = entry?.type === 'symlink' ? await files.entry((await files.realPath(path)) ?? path) : entry;
-  return entry !== undefined && Math.max(entry.changedAt, target?.changedAt ?? 0) <= (await readAt(reader, node));
+export async function isOlderThanStart({ path, reader }: Pick<Input, 'path' | 'reader'>, node: Node): Promise<boolean> {
+  if ((await node.files.type(path)) === undefined) return false;
+  return (await changeTimeOf(path, node.files)) <= (await readAt(reader, node));
 }
 
 /** Programs such as cloud-init write files during the boot, so its end counts. */

@@ -1,15 +1,24 @@
 /** Lists the files that a start reads, each with the part of it that no check covers. */
 import { dirname } from 'node:path';
 import { confSections, corosyncConfPath, readCorosyncConf } from '../../cluster/corosync-conf.ts';
-import { fstabPath, isNoauto, readFstab, type Mount } from '../../cluster/fstab.ts';
+import { fstabPath } from '../../cluster/fstab.ts';
 import { corosync, lastOfTheCluster } from '../../cluster/units.ts';
 import { awaitedUnits } from '../../config/prerequisite-units.ts';
 import { bootUnit } from '../../gate/units.ts';
-import type { Files } from '../../ports.ts';
-import { ofEveryBoot } from '../../outlook/mounts.ts';
+import { logFilesOf } from '../../kinds/corosync-quiet.ts';
+import { filesBelow } from '../../outlook/changes.ts';
+import { uncheckedNetwork } from '../../outlook/network/unchecked.ts';
 import { collect, type NodeFacts } from '../node-facts.ts';
-import { isBind, isVital } from './fstab.ts';
 import { environmentFilesOf, isPlainPath, neededUnits, startCommandsOf, type NeededUnit } from './needed-units.ts';
+import type { Area } from './start-note.ts';
+import {
+  uncheckedEnvironment,
+  uncheckedFstab,
+  uncheckedScript,
+  uncheckedUdevRules,
+  uncheckedUnit,
+  withoutLayout,
+} from './unchecked-text.ts';
 
 export interface Input {
   readonly path: string;
@@ -17,113 +26,63 @@ export interface Input {
   readonly reader?: string;
   /** Returns the part of the text whose change no check can judge. */
   readonly unchecked: (text: string) => string;
-  /** True if a check compares the file with the running corosync, so that a change counts only while that is down. */
+  /** True if a check compares the file with the running corosync, so that a change counts only while that is down or alone. */
   readonly isCompared?: true;
 }
 
-/** Comments and layout are no difference. */
-function linesOf(text: string): string[] {
-  const lines = text.split('\n').map(line => line.trim().replaceAll(/\s+/g, ' '));
-  return lines.filter(line => !/^([#;]|$)/.test(line));
-}
-
-const everything = (text: string): string => linesOf(text).join('\n');
 const nothing = (): string => '';
-const except = (known: RegExp) => (text: string) =>
-  linesOf(text)
-    .filter(line => !known.test(line))
-    .join('\n');
-
-/** systemd has judged these settings, or they cannot make a start fail. */
-const ofUnit = except(
-  /^(\[|(Description|Documentation|After|Before|Wants|PartOf|WantedBy|RequiredBy|OnFailure|Restart\w*|StartLimit\w+|TimeoutStopSec|Kill\w+|ExecStop\w*|ExecReload|LimitCORE|OOM\w+|Nice|Syslog\w+|Log(Level|Rate)\w+|\w+Accounting|\w+Weight) ?=|(Limit\w+|Timeout\w+|TasksMax) ?= ?(infinity|\d{3,}s?|\d+ ?min)$)/,
-);
-const ofEnvironment = except(/^(COROSYNC_OPTIONS|PCMK_(debug|log|trace|blackbox)\w*)=/);
-
-/** The managers say which addresses and routes they would set up, but not whether these features would work. */
-const beyondAddresses =
-  /mtu|bond|team|vlan|bridge|vrf|master|controller|tunnel|wireguard|blackhole|unreachable|prohibit|routing-?(policy|rule)|cloned-mac|hwaddress|set-name|managed|plugins|^(pre-|post-)?up (?!ip r)|^(Driver|Path|Type|Kind|Host|Property|OriginalName)=(?!(802-3-)?ethernet)/im;
-const ofNetwork = (text: string): string => (beyondAddresses.test(everything(text)) ? everything(text) : '');
 
 const stateFolders = ['/var/lib/corosync', '/var/lib/pacemaker', '/var/lib/pacemaker/cib'];
 
-/** `awaited` are the units of the prerequisites. */
-function ofFstab(text: string, awaited: ReadonlySet<string>): string {
-  const hidesState = ({ path }: Mount) =>
-    [...stateFolders, '/var/log/corosync', '/var/log/cluster', '/etc/corosync'].some(folder =>
-      `${folder}/`.startsWith(`${path}/`),
-    );
-  const isUnchecked = (line: Mount) =>
-    ofEveryBoot.test(line.path) ||
-    hidesState(line) ||
-    ((isVital(line) || awaited.has(line.unit ?? '')) && line.type !== 'tmpfs' && !isBind(line));
-  return readFstab(text)
-    .filter(line => !isNoauto(line) && isUnchecked(line))
-    .map(line => JSON.stringify(line))
-    .sort()
-    .join();
+interface Group {
+  readonly unchecked: (text: string, path: string) => string;
+  readonly roots: readonly string[];
 }
 
-/** A file that the checks cover wholly stands here too, because its change makes monitoring repeat them. */
-const ofTheBoot: readonly (readonly [Input['unchecked'], ...paths: string[]])[] = [
-  [except(/^(?!.*\bNAME=)/), '/etc/udev/rules.d'],
-  [ofNetwork, '/etc/systemd/network', '/etc/netplan', '/etc/network/interfaces', '/etc/network/interfaces.d'],
-  [
-    ofNetwork,
-    '/etc/NetworkManager/NetworkManager.conf',
-    '/etc/NetworkManager/conf.d',
-    '/etc/NetworkManager/system-connections',
-  ],
-  [
-    everything,
-    '/etc/sysconfig/network',
-    '/etc/sysconfig/network-scripts',
-    '/etc/default/networking',
-    '/etc/network/if-pre-up.d',
-  ],
-  [
-    everything,
-    '/etc/iptables',
-    '/etc/sysconfig/iptables',
-    '/etc/ufw/ufw.conf',
-    '/etc/ufw/user.rules',
-    '/etc/firewalld/direct.xml',
-    '/etc/firewalld/policies',
-  ],
-  [
-    nothing,
-    '/etc/firewalld/firewalld.conf',
-    '/etc/firewalld/zones',
-    '/etc/firewalld/services',
-    '/etc/nftables',
-    '/etc/nftables.d',
-  ],
-  [
-    nothing,
-    '/etc/passwd',
-    '/etc/group',
-    '/etc/nsswitch.conf',
-    '/etc/resolv.conf',
-    '/etc/corosync/uidgid.d',
-    '/etc/ld.so.cache',
-  ],
+const ofNetwork: readonly Group[] = [
+  { unchecked: uncheckedUdevRules, roots: ['/etc/udev/rules.d'] },
+  {
+    unchecked: (text, path) => uncheckedNetwork(path, text),
+    roots: [
+      ...['/etc/systemd/network', '/etc/netplan', '/etc/network/interfaces', '/etc/network/interfaces.d'],
+      ...['NetworkManager.conf', 'conf.d', 'system-connections'].map(name => `/etc/NetworkManager/${name}`),
+    ],
+  },
+  {
+    unchecked: withoutLayout,
+    roots: [
+      ...['/etc/sysconfig/network', '/etc/sysconfig/network-scripts', '/etc/systemd/networkd.conf'],
+      ...['/etc/default/networking', '/etc/network/if-pre-up.d', '/etc/network/if-up.d'],
+      ...['/etc/NetworkManager/dispatcher.d', '/etc/iptables', '/etc/sysconfig/iptables'],
+      ...['/etc/ufw/ufw.conf', '/etc/ufw/user.rules', '/etc/ufw/before.rules'],
+      ...['/etc/firewalld/direct.xml', '/etc/firewalld/policies', '/etc/firewalld/ipsets'],
+    ],
+  },
 ];
 
-export function isOfTheBoot(path: string): boolean {
-  return ofTheBoot.some(([, ...roots]) => roots.some(root => `${path}/`.startsWith(`${root}/`)));
+/** The checks cover these wholly. They are inputs, because their change makes monitoring repeat the checks. */
+const covered: Group = {
+  unchecked: nothing,
+  roots: [
+    ...['/etc/firewalld/firewalld.conf', '/etc/firewalld/zones', '/etc/firewalld/services'],
+    ...['/etc/nftables', '/etc/nftables.d', '/etc/passwd', '/etc/group', '/etc/nsswitch.conf', '/etc/resolv.conf'],
+    ...['/etc/corosync/uidgid.d', '/etc/ld.so.cache'],
+  ],
+};
+
+/** Returns undefined for a file that needs no boot to be proved. */
+export function areaOf(path: string): Area | undefined {
+  if (path === fstabPath) return 'mounts';
+  const roots = ofNetwork.flatMap(group => group.roots);
+  return roots.some(root => `${path}/`.startsWith(`${root}/`)) ? 'network' : undefined;
 }
 
 export async function inputsOf(node: NodeFacts): Promise<Input[]> {
-  const ofBoot = await collect(ofTheBoot, async ([unchecked, ...roots]) =>
-    (await filesBelow(roots, node.files)).map(path => ({
-      path,
-      unchecked: path.endsWith('.link') ? everything : unchecked,
-    })),
+  const ofBoot = await collect([...ofNetwork, covered], async ({ unchecked, roots }) =>
+    (await filesBelow(roots, node.files)).map((path): Input => ({ path, unchecked: text => unchecked(text, path) })),
   );
   const reader = lastOfTheCluster(node.services) ?? corosync;
-  const logs = confSections((await readCorosyncConf(node.files)) ?? '').flatMap(
-    ({ values }) => values.get('logfile') ?? [],
-  );
+  const logs = logFilesOf((await readCorosyncConf(node.files)) ?? '');
   const keys = await filesBelow(['/etc/pacemaker/authkey', '/etc/corosync/qdevice'], node.files);
   const ofDaemons = [...keys, ...stateFolders].map(path => ({ path, reader, unchecked: String }));
   const ofLogs = logs.filter(isPlainPath).map(log => ({ path: dirname(log), unchecked: nothing }));
@@ -133,7 +92,7 @@ export async function inputsOf(node: NodeFacts): Promise<Input[]> {
     ...ofDaemons,
     ...ofLogs,
     ...ofBoot,
-    { path: fstabPath, unchecked: text => ofFstab(text, awaitedUnits(node.config)) },
+    { path: fstabPath, unchecked: text => uncheckedFstab(text, awaitedUnits(node.config)) },
     ...(await dropInsOfMuster(node)),
   ];
 }
@@ -143,7 +102,7 @@ async function dropInsOfMuster({ files }: NodeFacts): Promise<Input[]> {
   const paths = await filesBelow([`/etc/systemd/system/${bootUnit}.d`], files);
   return paths
     .filter(path => !/-(enabled|muster|sandbox)\.conf$/.test(path))
-    .map(path => ({ path, unchecked: ofUnit }));
+    .map(path => ({ path, unchecked: uncheckedUnit }));
 }
 
 async function inputsOfCorosync(node: NodeFacts): Promise<Input[]> {
@@ -151,7 +110,7 @@ async function inputsOfCorosync(node: NodeFacts): Promise<Input[]> {
   const paths = [await corosyncConfPath(node.files), '/etc/hosts', '/etc/hostname'];
   return [
     await keyInput(node),
-    ...paths.map((path): Input => ({ path, reader: corosync, unchecked: everything, isCompared: true })),
+    ...paths.map((path): Input => ({ path, reader: corosync, unchecked: withoutLayout, isCompared: true })),
   ];
 }
 
@@ -164,27 +123,13 @@ export async function keyInput({ files }: NodeFacts): Promise<Input> {
 
 /** The units and programs of packages are left to the checks, so that a routine upgrade causes no doubt. */
 function inputsOfUnit(unit: NeededUnit): Input[] {
-  const isOfSite = (path: string) => isPlainPath(path) && /^\/(etc|opt|root|usr\/local)\//.test(path);
+  const isOfSite = (path: string) => isPlainPath(path) && /^\/(etc|opt|root|home|usr\/local)\//.test(path);
   const programs = startCommandsOf(unit).map(([program = '']) => program);
   const inputs = (paths: readonly string[], unchecked: Input['unchecked']) =>
     paths.filter(isOfSite).map(path => ({ path, reader: unit.name, unchecked }));
   return [
-    ...inputs(unit.paths, ofUnit),
-    ...inputs(environmentFilesOf(unit), ofEnvironment),
-    ...inputs(programs, everything),
+    ...inputs(unit.paths, uncheckedUnit),
+    ...inputs(environmentFilesOf(unit), uncheckedEnvironment),
+    ...inputs(programs, uncheckedScript),
   ];
-}
-
-const isBackup = /(~|\.(bak|old|orig|swp|dpkg-\w+|rpm(new|save)))$|^\./;
-
-function filesBelow(paths: readonly string[], files: Files): Promise<string[]> {
-  return collect(paths, async path => {
-    const entry = await files.entry(path);
-    if (entry?.type !== 'directory') return entry ? [path] : [];
-    const names = ((await files.list(path)) ?? []).filter(name => !isBackup.test(name) && name !== 'scripts');
-    return filesBelow(
-      names.map(name => `${path}/${name}`),
-      files,
-    );
-  });
 }

@@ -7,13 +7,25 @@ import type { Config, Prerequisite } from '../../config/config.ts';
 import type { PartSpec } from '../../kinds/condition.ts';
 import { conditionOf, kindOf, leavesOf, partsOf, type ConditionSpec } from '../../kinds/spec.ts';
 import { settleAll, timedOut, within } from '../../lib/async.ts';
-import { formatDuration } from '../../lib/duration.ts';
+import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { shellQuote } from '../../lib/shell.ts';
 import { messageOf } from '../../lib/text.ts';
-import { lost, notKnown, orRemove, type Outlook, type RunningNode } from '../../outlook/outlook.ts';
-import { collect, type FindingCheck, type NodeFacts } from '../node-facts.ts';
-import { alarm, waitsForPrerequisite, type Judged, type Result } from '../result.ts';
-import { seenBy, type BootNode } from './boot-node.ts';
+import { lost, notKnown, orRemove, returns, type Outlook } from '../../outlook/outlook.ts';
+import { CannotKnowError } from '../../outlook/owners.ts';
+import type { FindingCheck, NodeFacts } from '../node-facts.ts';
+import {
+  cannotKnow,
+  combine,
+  failed,
+  passed,
+  passedWith,
+  passedWithLimit,
+  unfinished,
+  type Outcome,
+} from '../outcome.ts';
+import { alarm, waitsForPrerequisite, type Doubt } from '../result.ts';
+import { waitedInBoot } from './boot-help.ts';
+import { findInReport, seenBy, type BootNode } from './boot-node.ts';
 
 /** Returns the prerequisites that can keep the cluster down. Those that only later services need cannot. */
 export function vitalPrerequisites(config: Config): Prerequisite[] {
@@ -33,61 +45,96 @@ function hasCommand(prerequisite: Prerequisite): boolean {
   return programsOf(prerequisite).length > 0;
 }
 
-export function checkPrerequisites(node: BootNode): Promise<Result[]> {
-  return collect(
-    vitalPrerequisites(node.config).filter(one => !isOfCorosync(one) && !hasCommand(one)),
-    one => predict(one, node),
-  );
+export function checkPrerequisites(node: BootNode): Promise<Outcome> {
+  const entries = vitalPrerequisites(node.config).filter(entry => !isOfCorosync(entry) && !hasCommand(entry));
+  return predictAll(entries, node);
 }
 
 /** These are a check of their own, so that monitoring does not run an administrator's programs each time. */
-export function checkCommands(node: BootNode): Promise<Result[]> {
-  return collect(vitalPrerequisites(node.config).filter(hasCommand), async one => {
-    // This makes each program an input of the check.
-    const paths = programsOf(one).filter(program => program.startsWith('/'));
-    await settleAll(paths.map(path => node.files.entry(path)));
-    return predict(one, node);
-  });
+export async function checkCommands(node: BootNode): Promise<Outcome> {
+  const entries = vitalPrerequisites(node.config).filter(hasCommand);
+  // This makes each program an input of the check.
+  const paths = entries.flatMap(programsOf).filter(program => program.startsWith('/'));
+  await settleAll(paths.map(path => node.files.entry(path)));
+  return predictAll(entries, node);
 }
 
-export function checkCorosyncConfig(node: BootNode): Promise<Result[]> {
-  return collect(vitalPrerequisites(node.config).filter(isOfCorosync), one =>
-    predict(one, { ...node, isThorough: true }),
-  );
+export function checkCorosyncConfig(node: BootNode): Promise<Outcome> {
+  return predictAll(vitalPrerequisites(node.config).filter(isOfCorosync), node);
+}
+
+/** The cluster starts without these, but its resources may need them. */
+export function checkOptionalPrerequisites(node: BootNode): Promise<Outcome> {
+  const behind = behindTheGate(node.config);
+  const entries = node.config.prerequisites.filter(({ name, required }) => !required && !behind.has(name));
+  return predictAll(entries, node);
 }
 
 /** Gives the findings of a check about prerequisites their effect. Only an error is an alarm. */
-export function ofPrerequisites(check: FindingCheck): (node: NodeFacts) => Promise<Judged[]> {
+export function ofPrerequisites(check: FindingCheck): (node: NodeFacts) => Promise<Outcome> {
   return async node => {
     const vital = new Set(vitalPrerequisites(node.config).map(({ name }) => name));
-    return (await check(node)).map(finding => {
+    const outcomes = (await check(node)).map((finding): Outcome => {
       const { prerequisite = '', severity } = finding;
-      if (!vital.has(prerequisite)) return finding;
-      return { ...finding, nextBoot: severity === 'error' ? waitsForPrerequisite(prerequisite) : { is: 'unknown' } };
+      if (!vital.has(prerequisite)) return passedWith(finding);
+      if (severity === 'error') return failed({ ...finding, nextBoot: waitsForPrerequisite(prerequisite) });
+      return { status: 'cannot-know', results: [{ ...finding, nextBoot: { is: 'unknown' } }] };
     });
+    return combine(outcomes);
   };
 }
 
-async function predict(prerequisite: Prerequisite, node: BootNode): Promise<Result[]> {
-  const { name, implicit } = prerequisite;
-  const asking = outlookOf(prerequisite, seenBy(prerequisite, node)).catch((error: unknown) =>
-    notKnown(messageOf(error)),
-  );
-  const outlook = await within(asking, node.patience, node.ports.clock, node.signal);
-  if (outlook === timedOut) return [{ doubt: `no answer within ${formatDuration(node.patience)}`, prerequisite: name }];
-  if (outlook.is === 'returns') return [];
-  if (outlook.is === 'unknown') return [{ doubt: outlook.reason, prerequisite: name }];
-
-  const effect = { is: 'waits', names: [name], waiter: implicit ? 'corosync' : 'muster' } as const;
-  return [{ ...alarm(outlook.code, `${name}: ${outlook.reason}`, outlook.remedy, effect), prerequisite: name }];
+async function predictAll(entries: readonly Prerequisite[], node: BootNode): Promise<Outcome> {
+  return combine(await Promise.all(entries.map(entry => predict(entry, node))));
 }
 
-async function outlookOf({ spec, polling }: Prerequisite, node: RunningNode): Promise<Outlook> {
+async function predict(entry: Prerequisite, node: BootNode): Promise<Outcome> {
+  try {
+    const seen = seenBy(entry, node);
+    const outlook = await within(outlookOf(entry, seen), node.patience, node.ports.clock, node.signal);
+    if (outlook === timedOut) return unfinished(doubtAbout(entry, `no answer within ${formatDuration(node.patience)}`));
+    return await judge(entry, outlook, seen);
+  } catch (error) {
+    node.signal.throwIfAborted();
+    const doubt = doubtAbout(entry, messageOf(error));
+    return error instanceof CannotKnowError ? cannotKnow(doubt) : unfinished(doubt);
+  }
+}
+
+async function judge(entry: Prerequisite, outlook: Outlook, node: BootNode): Promise<Outcome> {
+  const { name, required, implicit } = entry;
+  if (outlook.is === 'returns') return passed;
+  if (outlook.is === 'unknown') {
+    // Only a boot can show what sets up such a thing, and a new installation has had none.
+    const isNew = !required && (await node.lastBoot([])) === 'never';
+    return isNew ? passedWithLimit(`what sets up ${name} at boot`) : cannotKnow(doubtAbout(entry, outlook.reason));
+  }
+  if (!required) return cannotKnow(doubtAbout(entry, `${outlook.reason}; ${outlook.remedy}`));
+
+  const effect = { is: 'waits', names: [name], waiter: implicit ? 'corosync' : 'muster' } as const;
+  return failed({ ...alarm(outlook.code, `${name}: ${outlook.reason}`, outlook.remedy, effect), prerequisite: name });
+}
+
+function doubtAbout({ name, required }: Prerequisite, doubt: string): Doubt {
+  if (required) return { doubt, prerequisite: name };
+  return { doubt: `${name} (optional): ${doubt}`, summary: `this node may start without ${name}` };
+}
+
+/** muster does not probe these for an optional prerequisite, because that leaves lines in the logs of others. */
+const intrusiveKinds = ['tcp', 'http', 'ping', 'resolve', 'peers', 'command'];
+
+function isProbed({ required }: Prerequisite, part: ConditionSpec): boolean {
+  return required || !leavesOf(part).some(({ kind }) => intrusiveKinds.includes(kind));
+}
+
+async function outlookOf(entry: Prerequisite, node: BootNode): Promise<Outlook> {
+  const { spec, polling } = entry;
   async function ofPart(part: PartSpec): Promise<Outlook> {
     const own = part as ConditionSpec;
     const isCombined = partsOf(own).length > 0 && own.kind !== 'not';
     const outlook = await kindOf(part).afterReboot(part.settings, node, ofPart);
-    if (outlook.is === 'lost' || outlook.ifUnmetNow === 'harmless' || isCombined) return outlook;
+    if (outlook.is === 'lost' || outlook.ifUnmetNow === 'harmless' || isCombined || !isProbed(entry, own))
+      return outlook;
 
     const { status, reason, hint, reasonCode } = await conditionOf(own, polling, node.ports).look(node.signal);
     // One crash says nothing about the next boot, and a crash loop has a check of its own.
@@ -100,9 +147,17 @@ async function outlookOf({ spec, polling }: Prerequisite, node: RunningNode): Pr
   }
 
   const outlook = await ofPart(spec);
-  const fared = outlook.is === 'returns' ? await node.lastBoot([]) : undefined;
-  // Even if the configuration looks right, the prediction is `unknown` when the last boot missed this prerequisite or
-  // waited minutes for it.
-  if (fared === 'late') return notKnown('the last boot waited minutes for it, so it may have come only after a repair');
-  return fared === 'missed' ? notKnown('the last boot did not get it') : outlook;
+  return outlook.is === 'returns' && isProbed(entry, spec) ? unlessRefuted(entry, node) : outlook;
+}
+
+/** A boot that has waited this long speaks even against saved settings that look right. */
+const suspiciousWait: Milliseconds = 120_000;
+
+async function unlessRefuted(entry: Prerequisite, node: BootNode): Promise<Outlook> {
+  const run = await node.lastBootRun();
+  const reported = findInReport(entry, run);
+  if (run === undefined || reported === undefined) return returns;
+  if (reported.state !== 'met') return notKnown('the last boot did not get it');
+  if (waitedInBoot(reported, run) <= suspiciousWait) return returns;
+  return notKnown('the last boot waited minutes for it, so it may have come only after a repair');
 }

@@ -1,44 +1,64 @@
 /** Compares the saved settings, names and key of corosync with those that the running one works with. */
-import { clusterNodes, confSections, corosyncConfPath, nodeNamed } from '../../cluster/corosync-conf.ts';
+import { clusterNodes, confSections, corosyncConfPath, isWellFormed, nodeNamed } from '../../cluster/corosync-conf.ts';
 import { corosync } from '../../cluster/units.ts';
 import { canonicalAddress } from '../../lib/ip-address.ts';
 import { shortList } from '../../lib/text.ts';
+import { changeTimeOf } from '../../outlook/daily-cache.ts';
 import { askOwner } from '../../outlook/owners.ts';
-import { alarm, waitsForPeers, type Result } from '../result.ts';
+import { cannotKnow, failed, notApplicable, passed, type Outcome } from '../outcome.ts';
+import { alarm, waitsForPeers } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
-import { compareKey } from './good-start.ts';
-import { keyInput } from './inputs.ts';
+import { compareKey, isOlderThanStart } from './good-start.ts';
+import { keyInput, usualKey } from './inputs.ts';
 import {
+  hasSeenNoPeer,
+  lastReload,
   listedIds,
-  nameOf,
   namesOf,
   nodeSetting,
   portOf,
+  protocolOf,
   runningRing,
+  runningSettings,
   type Member,
   type Ring,
   type Settings,
 } from './running-corosync.ts';
 
-export async function checkRingSettings(node: BootNode): Promise<Result[]> {
-  const [ring, path] = await Promise.all([runningRing(node), corosyncConfPath(node.files)]);
+export async function checkRingSettings(node: BootNode): Promise<Outcome> {
+  const [running, ring, path] = await Promise.all([
+    runningSettings(node),
+    runningRing(node),
+    corosyncConfPath(node.files),
+  ]);
+  // The check of the changed files covers a corosync that is down.
+  if (running === undefined) return notApplicable;
   const conf = await node.files.read(path);
-  if (ring === undefined || conf === undefined) return [];
+  if (conf === undefined || !isWellFormed(conf))
+    return cannotKnow(`muster cannot compare ${path} with the running corosync`);
+  if (await hasSeenNoPeer(node)) return cannotKnow('corosync has seen no other node since its start');
 
-  const saved = asSettings(conf, ring.settings);
-  const fault =
-    protocolFault(saved, ring) ?? (await identityFault(conf, ring, node)) ?? (await ringFault(saved, ring, node));
-  const remedy = 'undo that change, or make it on all nodes and restart their corosync together';
-  if (fault !== undefined) return [alarm('would-not-join', fault, remedy, waitsForPeers(namesOf(ring.peers)))];
+  const saved = asSettings(conf, running);
+  const joining = ring ? await checkJoining(conf, saved, ring, node) : passed;
+  if (joining.status !== 'passed' || (await isOlderThanStart({ path, reader: corosync }, node))) return joining;
 
-  const [now, then] = [membershipOf(ring.settings), membershipOf(saved)];
-  const differing = [...new Set([...now.keys(), ...then.keys()])].filter(key => now.get(key) !== then.get(key));
-  // The running corosync has a multicast address even if the file has none.
-  for (const [key, value] of saved)
-    if (key.endsWith('.mcastaddr') && ring.settings.get(key) !== value) differing.push(key);
+  if (ring?.doubt !== undefined) return cannotKnow(`${path} has changed, and ${ring.doubt}`);
+  const differing = unjudgedDifferences(saved, running);
   return differing.length === 0
-    ? []
-    : [{ doubt: `${path} differs from the running corosync in ${shortList(differing)}` }];
+    ? passed
+    : cannotKnow(`${path} differs from the running corosync in ${shortList(differing)}`);
+}
+
+/** The node joins over any ring that stays as it is, but corosync may refuse to start with the other. */
+async function checkJoining(conf: string, saved: Settings, ring: Ring, node: BootNode): Promise<Outcome> {
+  const ofRings = await Promise.all([...ring.own.addresses.keys()].map(number => ringFault(number, saved, ring, node)));
+  const ofAllRings = ofRings.includes(undefined) ? undefined : ofRings[0];
+  const fault = protocolFault(saved, ring) ?? (await identityFault(conf, ring, node)) ?? ofAllRings;
+  const remedy = 'undo that change, or make it on all nodes and restart their corosync together';
+  if (fault !== undefined) return failed(alarm('would-not-join', fault, remedy, waitsForPeers(namesOf(ring.peers))));
+
+  const ofOneRing = ofRings.find(Boolean);
+  return ofOneRing === undefined ? passed : cannotKnow(ofOneRing);
 }
 
 /** Gives the settings of the file the keys that the running corosync has for them. */
@@ -50,31 +70,25 @@ function asSettings(conf: string, running: Settings): Settings {
     // Without knet, corosync makes up the id of a node that has none.
     const id =
       path === 'nodelist.node' &&
-      listedIds(running).find(one => nodeSetting(one, 'ring0_addr', running) === values.get('ring0_addr'));
+      listedIds(running).find(listed => nodeSetting(listed, 'ring0_addr', running) === values.get('ring0_addr'));
     return [...(id ? [['nodeid', id] as const] : []), ...values].map(
       ([key, value]) => [`${prefix}.${key}`, value] as const,
     );
   });
-  return new Map(entries);
-}
-
-/** Returns the settings on which two nodes must agree to understand each other, with the defaults of corosync 3. */
-function protocolOf(settings: Settings): Readonly<Record<string, string>> {
-  const isSecure = settings.get('totem.secauth') === 'on';
-  return {
-    transport: settings.get('totem.transport') ?? 'knet',
-    crypto_cipher: settings.get('totem.crypto_cipher') ?? (isSecure ? 'aes256' : 'none'),
-    crypto_hash: settings.get('totem.crypto_hash') ?? (isSecure ? 'sha256' : 'none'),
-  };
+  // corosync also takes a whole key, such as `totem.token`, outside of any section.
+  const outside = confSections(`file {\n${conf}`)[0]?.values ?? [];
+  return new Map([...entries, ...outside]);
 }
 
 function differs(setting: string, saved: string | number | undefined, running: string | number | undefined): string {
   return `corosync.conf has ${setting} ${saved ?? 'unset'}, but the cluster runs with ${running ?? 'none'}`;
 }
 
-function protocolFault(saved: Settings, { settings, peers }: Ring): string | undefined {
+function protocolFault(saved: Settings, { settings, peers, doubt }: Ring): string | undefined {
   const [then, now] = [protocolOf(saved), protocolOf(settings)];
-  const key = Object.keys(now).find(one => now[one] !== then[one]);
+  // Even a reload that applies nothing removes the keys that its file lacks.
+  const isKnown = (name: string) => doubt === undefined || now[name] !== 'none';
+  const key = Object.keys(now).find(name => now[name] !== then[name] && isKnown(name));
   if (key !== undefined) return differs(key, then[key], now[key]);
 
   // corosync exits if a peer has a newer file than its own.
@@ -90,7 +104,7 @@ async function identityFault(
 ): Promise<string | undefined> {
   const nodes = clusterNodes(conf);
   if (listedIds(settings).length === 0 || nodes.some(({ id }) => id === undefined)) return undefined;
-  const lost = [own, ...peers].find(({ id }) => !nodes.some(one => one.id === id));
+  const lost = [own, ...peers].find(({ id }) => !nodes.some(listed => listed.id === id));
   if (lost) return `corosync.conf has no node with the nodeid ${lost.id}, under which ${lost.name} runs`;
 
   const hostname = /^[^#\s]+/m.exec((await files.read('/etc/hostname')) ?? '')?.[0] ?? '';
@@ -100,18 +114,17 @@ async function identityFault(
     : `with the name ${hostname} of /etc/hostname, this node would get the nodeid ${id} instead of ${own.id}`;
 }
 
-/** One ring that stays as it is suffices. */
-async function ringFault(saved: Settings, { settings, own, peers }: Ring, node: BootNode): Promise<string | undefined> {
-  const faults = await Promise.all(
-    [...own.addresses.keys()].map(async ring => {
-      if (portOf(ring, saved) !== portOf(ring, settings))
-        return differs('mcastport', portOf(ring, saved), portOf(ring, settings));
-      const [then, now] = [saved, settings].map(one => one.get(`totem.interface.${ring}.knet_transport`) ?? 'udp');
-      if (then !== now) return differs('knet_transport', then, now);
-      return (await Promise.all([own, ...peers].map(member => addressFault(member, ring, saved, node)))).find(Boolean);
-    }),
-  );
-  return faults.includes(undefined) ? undefined : faults[0];
+async function ringFault(
+  ring: number,
+  saved: Settings,
+  { settings, own, peers }: Ring,
+  node: BootNode,
+): Promise<string | undefined> {
+  if (portOf(ring, saved) !== portOf(ring, settings))
+    return differs('mcastport', portOf(ring, saved), portOf(ring, settings));
+  const [then, now] = [saved, settings].map(side => side.get(`totem.interface.${ring}.knet_transport`) ?? 'udp');
+  if (then !== now) return differs('knet_transport', then, now);
+  return (await Promise.all([own, ...peers].map(member => addressFault(member, ring, saved, node)))).find(Boolean);
 }
 
 async function addressFault(
@@ -133,7 +146,7 @@ async function addressFault(
   );
   // `corosync -t` reports a name that does not resolve. corosync takes the first address of its family.
   const first =
-    'answers' in answer ? answer.answers.find(one => one.includes(':') === running.includes(':')) : undefined;
+    'answers' in answer ? answer.answers.find(address => address.includes(':') === running.includes(':')) : undefined;
   if (first === undefined || canonicalAddress(first) === running) return undefined;
   // The node may have been replaced under the same name since it first joined.
   const { stdout } = await askOwner(['corosync-quorumtool', '-l', '-i', '-a'], node);
@@ -147,57 +160,67 @@ async function addressFault(
   return `the ring name ${host} now resolves to ${first}, but the cluster runs with ${running}`;
 }
 
-/** Returns the settings with which a node still joins, but may count votes or name nodes otherwise than its peers. */
-function membershipOf(settings: Settings): Settings {
-  const keys =
-    /^(totem\.(cluster_name|key|rrp_mode|ip_version)|quorum\.(expected_votes|two_node|auto_tie_breaker|last_man_standing|device\.(model|net\.(host|port|algorithm))))$/;
-  const nodes = listedIds(settings).map(
-    id => `${id} ${nameOf(id, settings)} ${nodeSetting(id, 'quorum_votes', settings) ?? 1}`,
+/** Other checks or `corosync -t` judge these keys, or no value of them keeps a node out. */
+const judgedKeys = [
+  /^(logging|uidgid|runtime|config)\./,
+  /^resources\.(?!watchdog_)/,
+  /^totem\.(version|config_version|transport|secauth|crypto_(cipher|hash)|keyfile|cluster_uuid)$/,
+  /^totem\.interface\.\d+\.(linknumber|ringnumber|mcastport|knet_transport|knet_link_priority)$/,
+  /^quorum\.(provider|cancel_wait_for_all)$/,
+  /^nodelist\./,
+];
+/** The running corosync has these keys even if the file has none. */
+const derivedKeys = /\.(bindnetaddr|mcastaddr)$/;
+
+/** Returns the keys that differ, and of which muster cannot tell what they do to a start. */
+function unjudgedDifferences(saved: Settings, running: Settings): string[] {
+  const keys = new Set([...saved.keys(), ...[...running.keys()].filter(key => !derivedKeys.test(key))]);
+  if (isUsualToken(saved.get('totem.token'))) keys.delete('totem.token');
+  const differing = [...keys].filter(
+    key => saved.get(key) !== running.get(key) && !judgedKeys.some(judged => judged.test(key)),
   );
-  return new Map([
-    ...[...settings].filter(([key, value]) => keys.test(key) && value !== '0'),
-    ['nodelist', nodes.sort().join()],
-    // corosync 2 needs no ids.
-    [
-      'ring addresses',
-      nodes.length > 0
-        ? ''
-        : [...settings]
-            .flatMap(([key, value]) => (/ring\d_addr$/.test(key) ? value : []))
-            .sort()
-            .join(),
-    ],
-  ]);
+  return describeNodes(saved) === describeNodes(running) ? differing : [...differing, 'nodelist'];
 }
 
-export async function checkKey(node: BootNode): Promise<Result[]> {
-  const ring = await runningRing(node);
-  if (ring === undefined) return [];
-  const key = await keyInput(node);
-  const entry = await node.files.entry(key.path);
-  // `corosync -t` reports a missing key.
-  if (entry === undefined) return [];
-  const verdict = await compareKey(key, ring.settings.get('totem.keyfile'), node);
-  if (verdict === 'same') return [];
+/** Nodes with different tokens join, and vendors advise values in this range. */
+function isUsualToken(token = '3000'): boolean {
+  return Number(token) >= 1000 && Number(token) <= 30_000;
+}
+
+/** The address of a node with a name and an id is compared by what it resolves to, so only its presence counts here. */
+function describeNodes(settings: Settings): string {
+  const lines = [...settings].flatMap(([key, value]) => {
+    const [, prefix, name = ''] = /^(nodelist\.node\.\d+)\.(.*)/.exec(key) ?? [];
+    if (prefix === undefined || (name === 'quorum_votes' && value === '1')) return [];
+    const id = settings.get(`${prefix}.nodeid`);
+    const isResolved = name.endsWith('_addr') && id !== undefined && settings.has(`${prefix}.name`);
+    return [id, name, isResolved ? '' : value].join(' ');
+  });
+  return lines.sort().join();
+}
+
+export async function checkKey(node: BootNode): Promise<Outcome> {
+  const [ring, key] = await Promise.all([runningRing(node), keyInput(node)]);
+  // The check of the changed files covers a node without peers, and `corosync -t` reports a missing key.
+  if (ring === undefined || (await node.files.entry(key.path)) === undefined) return notApplicable;
+  const runningPath = ring.settings.get('totem.keyfile') ?? usualKey;
+  const verdict = await compareKey(key, runningPath, node);
+  if (verdict === 'same') return passed;
 
   const version = Number(/version '(\d+\.\d)/.exec((await askOwner(['corosync', '-v'], node)).stdout)?.[1] ?? Infinity);
   // corosync 2 uses its key by default.
   const settings = new Map([['totem.secauth', version < 3 ? 'on' : 'off'], ...ring.settings]);
-  if (protocolOf(settings)['crypto_hash'] === 'none') return [];
+  if (protocolOf(settings)['crypto_hash'] === 'none') return notApplicable;
 
   // Since version 3.1, corosync reads its key again at a reload.
-  const hasReloaded = version >= 3.1 && ring.settings.has('config.totemconfig_reload_in_progress');
-  if (hasReloaded && (await isReloadedSince(entry.changedAt, node))) return [];
-  if (hasReloaded || verdict === 'unproved') return [{ doubt: `${key.path} has changed since corosync started` }];
+  const reload = version < 3.1 ? 'none' : lastReload(ring.settings);
+  const mayBeLoaded = reload === 'succeeded' && key.path === runningPath;
+  if (mayBeLoaded && (await isReloadedSince(await changeTimeOf(key.path, node.files), node))) return passed;
+  if (reload !== 'none' || verdict === 'unproved') return cannotKnow(`${key.path} has changed since corosync started`);
+
+  const message = `${key.path} is not the key that the cluster runs with`;
   const remedy = 'restore the old key; or copy the new one to all nodes, and load it: corosync-cfgtool -R';
-  return [
-    alarm(
-      'would-not-join',
-      `${key.path} is not the key that the cluster runs with`,
-      remedy,
-      waitsForPeers(namesOf(ring.peers)),
-    ),
-  ];
+  return failed(alarm('would-not-join', message, remedy, waitsForPeers(namesOf(ring.peers))));
 }
 
 async function isReloadedSince(time: number, node: BootNode): Promise<boolean> {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { goodStartPath } from '../../../src/checks/boot/good-start.ts';
+import { goodStartPath } from '../../../src/checks/boot/start-note.ts';
 import { nextBootOf } from '../../outlook/support/running-node.ts';
 
 const dropIn = '/etc/systemd/system/corosync.service.d/site.conf';

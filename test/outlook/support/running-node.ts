@@ -1,6 +1,8 @@
 /** A running node that stands still, for questions about its next boot. */
 import { createRejoinGuard } from '../../../src/engine/guard.ts';
 import { forecast } from '../../../src/checks/forecast.ts';
+import { bootNodeOf, type BootNode, type BootQuestion } from '../../../src/checks/boot/boot-node.ts';
+import type { Outcome } from '../../../src/checks/outcome.ts';
 import { noteGoodStart } from '../../../src/checks/boot/good-start.ts';
 import { describeSpec } from '../../../src/kinds/spec.ts';
 import type { FileType, Files, Ports } from '../../../src/ports.ts';
@@ -34,6 +36,11 @@ export interface Setup {
   /** Servers and sockets that do not answer. */
   readonly silent?: readonly string[];
   readonly lastBoot?: 'met' | 'late' | 'skipped';
+  /** How long the last boot has waited for each prerequisite. */
+  readonly waitedMs?: number;
+  readonly report?: Partial<Report>;
+  /** Maps paths to the time of their last change, which counts from now. */
+  readonly changeTimes?: Readonly<Record<string, number>>;
   readonly isDown?: boolean;
   readonly isQuick?: boolean;
   readonly symlinks?: Readonly<Record<string, string>>;
@@ -62,6 +69,33 @@ const usualFiles = {
 };
 
 export async function nextBootOf(setup: Setup): Promise<NextBoot & { readonly calls: readonly string[] }> {
+  const { host, question } = await prepare(setup);
+  const { nextBoot } = await host.clock.run(forecast(question, 'verdict'));
+  return { ...nextBoot, calls: host.commands.calls };
+}
+
+/** Asks one question instead of the whole forecast. */
+export async function askNode<Answer>(setup: Setup, ask: (node: BootNode) => Promise<Answer>): Promise<Answer> {
+  const { host, question } = await prepare(setup);
+  return host.clock.run(bootNodeOf(question).then(ask));
+}
+
+/** Gives the status of one check, followed by its messages. */
+export async function wordsOf(setup: Setup, check: (node: BootNode) => Promise<Outcome>): Promise<string> {
+  const { status, results } = await askNode(setup, check);
+  const words = results.flatMap(result => {
+    if ('doubt' in result) return result.doubt;
+    return 'message' in result ? result.message : [];
+  });
+  return [status, ...words].join(': ');
+}
+
+/** Tests name `corosync -t` without the shell that keeps it from the logs. */
+function withoutLogShell(argv: readonly string[]): readonly string[] {
+  return argv.some(word => word.includes('to_stderr:')) ? argv.slice(argv.indexOf('--') + 1) : argv;
+}
+
+async function prepare(setup: Setup): Promise<{ host: ReturnType<typeof createVirtualHost>; question: BootQuestion }> {
   const { commands = {}, links = {}, silent = [], lastBoot, isQuick = false } = setup;
   const config = configOf(setup.file ?? `prerequisites: { it: { ${setup.it ?? 'path: /'} } }`);
   const answerOf = (argv: readonly string[]): ScriptedAnswer =>
@@ -81,21 +115,30 @@ export async function nextBootOf(setup: Setup): Promise<NextBoot & { readonly ca
   const resolve = () => Promise.resolve({ answers: [setup.resolvesTo ?? '198.51.100.1'] });
   const still = fakeSystemd(unitsOf(setup));
   const systemd = { ...createVirtualSystemd(host.clock), ...still, details: still.unit as Ports['systemd']['details'] };
-  const ports = { ...host, systemd, files: filesOf(setup), network: { ...host.network, connect, resolve } };
+  const runCommand: Ports['commands']['run'] = (argv, options) => host.commands.run(withoutLogShell(argv), options);
+  const ports = {
+    ...host,
+    commands: { ...host.commands, run: runCommand },
+    systemd,
+    files: filesOf(setup, host.clock.wallTime().getTime()),
+    network: { ...host.network, connect, resolve },
+  };
 
   const template = reportOf(goodBoot());
-  const prerequisites = config.prerequisites.map(({ spec }) => ({
+  const prerequisites = config.prerequisites.map(({ name, spec, required }) => ({
     ...template.prerequisites[0]!,
+    name,
+    required,
+    kind: spec.kind,
     text: describeSpec(spec),
     state: lastBoot === 'skipped' ? ('skipped' as const) : ('met' as const),
-    waitedMs: lastBoot === 'late' ? 500_000 : 100,
+    waitedMs: lastBoot === 'late' ? 500_000 : (setup.waitedMs ?? 100),
   }));
-  const run: Report | undefined = lastBoot && { ...template, prerequisites };
+  const run: Report | undefined = lastBoot && { ...template, prerequisites, ...setup.report };
   const guard = createRejoinGuard({ ...ports, bootId: 'next', rejoin: config.rejoin });
   const question = { config, ports, guard, isThorough: !isQuick, lastBootRun: () => Promise.resolve(run) };
-  if (setup.notes) await noteGoodStart(config, ports);
-  const { nextBoot } = await host.clock.run(forecast({ ...question, signal: new AbortController().signal }, 'verdict'));
-  return { ...nextBoot, calls: host.commands.calls };
+  if (setup.notes) await noteGoodStart(config, ports, run);
+  return { host, question: { ...question, signal: new AbortController().signal } };
 }
 
 function isCalled(words: string, argv: readonly string[]): boolean {
@@ -129,15 +172,19 @@ function unitsOf({ units = {}, enabled = [], isDown }: Setup): Record<string, Fa
   return all;
 }
 
-function filesOf({
-  files = {},
-  realPaths = {},
-  changed = [],
-  enabled = [],
-  modes = {},
-  symlinks = {},
-  written,
-}: Setup): Files {
+function filesOf(
+  {
+    files = {},
+    realPaths = {},
+    changed = [],
+    enabled = [],
+    modes = {},
+    symlinks = {},
+    changeTimes = {},
+    written,
+  }: Setup,
+  now: number,
+): Files {
   const links = enabled.map(name => [`/etc/systemd/system/multi-user.target.wants/${name}`, ''] as const);
   const all = new Map(Object.entries({ ...usualFiles, ...Object.fromEntries(links), ...files }));
   for (const path of changed) if (!all.has(path)) all.set(path, '');
@@ -160,7 +207,7 @@ function filesOf({
     realPath: path => Promise.resolve(realPaths[path] ?? (typeOf(path) && path)),
     entry(path) {
       const type = path in symlinks ? 'symlink' : typeOf(path);
-      const changedAt = changed.includes(path) ? Number.MAX_SAFE_INTEGER : 0;
+      const changedAt = changed.includes(path) ? Number.MAX_SAFE_INTEGER : now + (changeTimes[path] ?? -now);
       return Promise.resolve(
         type && { type, owner: 0, mode: modes[path] ?? 0o644, target: symlinks[path], modifiedAt: 0, changedAt },
       );

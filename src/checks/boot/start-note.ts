@@ -1,0 +1,38 @@
+/** The stored note of what the starts of this node have proved. */
+import * as z from 'zod/mini';
+import { parseJson } from '../../report/report.ts';
+import type { NodeFacts } from '../node-facts.ts';
+
+/** It has digests of keys, so only root may read it. */
+export const goodStartPath = '/var/lib/muster/good-start.json';
+
+const bootSchema = z.object({
+  /** Says why the boot proves nothing about an area, in words that follow "the last boot". */
+  unproved: z.object({ network: z.optional(z.string()), mounts: z.optional(z.string()) }),
+  /** Counts from the boot. A file that has changed later may be a repair, which no boot has read. */
+  waitBeganAt: z.optional(z.number()),
+  /** The files and links in /etc/systemd/system. */
+  unitFiles: z.optional(z.array(z.string())),
+});
+
+const noteSchema = z.object({
+  schema: z.literal('muster.good-start/1'),
+  /** The invocation id of the corosync, or else pacemaker_remote, that has started with these files. */
+  start: z.string(),
+  bootId: z.string(),
+  states: z.record(z.string(), z.string()),
+  /** Version 0.4.0 did not write this. */
+  boot: z.optional(bootSchema),
+});
+
+export type Note = z.infer<typeof noteSchema>;
+export type BootProof = z.infer<typeof bootSchema>;
+export type Area = keyof BootProof['unproved'];
+
+/** A damaged note counts as none. */
+export function readNote(node: NodeFacts): Promise<Note | undefined> {
+  return node.once('good start', async () => {
+    const text = await node.saved.read(goodStartPath);
+    return text === undefined ? undefined : noteSchema.safeParse(parseJson(text)).data;
+  });
+}

@@ -1,0 +1,61 @@
+/** Tells whether a change in /etc/systemd/system may take away something that the last boot has set up. */
+import { basename, dirname } from 'node:path';
+import { clusterSoftware } from '../../cluster/units.ts';
+import type { Milliseconds } from '../../lib/duration.ts';
+import { filesBelow } from '../../outlook/changes.ts';
+import { unitFolder, type RunningNode } from '../../outlook/outlook.ts';
+import { startsAtBoot } from '../../outlook/units.ts';
+import type { Files } from '../../ports.ts';
+import { isUnitName } from '../../systemd/unit-name.ts';
+import { foldersOf } from '../../systemd/unit-text.ts';
+
+/** Matches muster's own units and drop-ins, which an upgrade writes again. */
+const ofMuster = /\/(parked-by-)?muster[-.@]|-muster[\w-]*\.conf$/;
+const linkFolder = /\.(wants|requires)$/;
+
+/** Leaves out the daemons of the cluster, because they start after all prerequisites. */
+export async function listUnitFiles(files: Files): Promise<string[]> {
+  const paths = await filesBelow([unitFolder], files);
+  return paths.filter(path => !ofMuster.test(path) && !clusterSoftware.includes(unitOf(path)));
+}
+
+function unitOf(path: string): string {
+  return dirname(path).endsWith('.d') ? basename(dirname(path), '.d') : basename(path);
+}
+
+/** `atBoot` is what `listUnitFiles` gave at the boot. Without it, only the time of a folder shows a removed link. */
+export async function mayHaveLostUnit(
+  atBoot: readonly string[] | undefined,
+  bootTime: Milliseconds,
+  node: RunningNode,
+): Promise<boolean> {
+  const { files } = node.ports;
+  const isChanged = async (path: string) => ((await files.entry(path))?.changedAt ?? 0) > bootTime;
+  const paths = await listUnitFiles(files);
+  if (atBoot?.some(path => !paths.includes(path))) return true;
+  if (atBoot === undefined) {
+    const folders = ((await files.list(unitFolder)) ?? []).map(name => `${unitFolder}/${name}`);
+    const ofLinks = folders.filter(folder => linkFolder.test(folder) && !ofMuster.test(folder));
+    if ((await Promise.all(ofLinks.map(isChanged))).includes(true)) return true;
+  }
+
+  for (const path of paths.filter(file => !linkFolder.test(dirname(file)))) {
+    if (!(await isChanged(path))) continue;
+    const name = unitOf(path);
+    if (!isUnitName(name) || name.includes('@.')) return true;
+    if ((await existedAtBoot(name, atBoot ?? paths, files)) && (await mayRunAtBoot(name, node))) return true;
+  }
+  return false;
+}
+
+async function existedAtBoot(name: string, atBoot: readonly string[], files: Files): Promise<boolean> {
+  const ownFile = `${unitFolder}/${name}`;
+  if (atBoot.includes(ownFile) || name.includes('@')) return true;
+  const [own, ...ofPackages] = await Promise.all(foldersOf('system').map(folder => files.entry(`${folder}/${name}`)));
+  return own === undefined || ofPackages.some(Boolean);
+}
+
+/** udev or D-Bus may start a static unit. */
+async function mayRunAtBoot(name: string, node: RunningNode): Promise<boolean> {
+  return (await node.unit(name)).unitFileState !== 'disabled' || startsAtBoot(name, node);
+}
