@@ -7,11 +7,19 @@ import type { Ports } from '../ports.ts';
 import { checkAgents, checkBans } from './boot/agents.ts';
 import type { BootNode } from './boot/boot-node.ts';
 import { checkCibAccess, checkCorosyncOptions, checkLibraries, checkStartState } from './boot/daemons.ts';
+import { checkResourceUnits, checkSecondStarts } from './boot/enabled-resources.ts';
 import { checkFirewall } from './boot/firewall/firewall.ts';
 import { checkFstab } from './boot/fstab.ts';
 import { checkChanges } from './boot/good-start.ts';
-import { checkCommands, checkCorosyncConfig, checkPrerequisites, ofPrerequisites } from './boot/prerequisites.ts';
+import {
+  checkCommands,
+  checkCorosyncConfig,
+  checkOptionalPrerequisites,
+  checkPrerequisites,
+  ofPrerequisites,
+} from './boot/prerequisites.ts';
 import { checkVotes, checkWayToPeers } from './boot/reach-peers.ts';
+import { checkResourceNetwork } from './boot/resource-network.ts';
 import { checkKey, checkRingSettings } from './boot/saved-corosync.ts';
 import { checkSharedStorage } from './boot/shared-storage.ts';
 import { checkHold, checkLastStart, checkServicesLoad, checkStarter } from './boot/starter.ts';
@@ -19,8 +27,9 @@ import { checkTransaction } from './boot/transaction.ts';
 import { checkRequirements, checkUnitSettings } from './boot/unit-settings.ts';
 import { examineCluster, examineDisk, examineRemoteNode } from './cluster/obstacles.ts';
 import type { Examined } from './cluster/resources/examine.ts';
+import { examineRings } from './cluster/rings.ts';
 import { checkBoundServices } from './file/bound-services.ts';
-import { checkResourceCircles, checkResourceUnits, checkStartedWithDaemons } from './file/circular.ts';
+import { checkResourceCircles, checkStartedWithDaemons } from './file/circular.ts';
 import {
   checkGap,
   checkIscsiLogin,
@@ -174,6 +183,7 @@ export const checks: readonly Row[] = [
   { cost: 'live', predicts: checkPrerequisites, subject: 'the prerequisites' },
   { cost: 'live', predicts: checkCrashLoops, subject: 'services that keep crashing' },
   { cost: 'dear', predicts: checkCommands, subject: 'the prerequisites with a command' },
+  { cost: 'dear', predicts: checkOptionalPrerequisites, subject: 'the optional prerequisites' },
   { cost: 'dear', predicts: checkCorosyncConfig, subject: 'corosync.conf and the ring address' },
   { cost: 'dear', predicts: checkTransaction, subject: 'the jobs of the boot' },
   { cost: 'live', predicts: checkRequirements, subject: 'the units that the daemons require' },
@@ -184,11 +194,13 @@ export const checks: readonly Row[] = [
   { cost: 'dear', predicts: checkAgents, subject: 'the software of the resources' },
   { cost: 'dear', predicts: checkBans, subject: 'bans from this node' },
   { cost: 'dear', predicts: checkSharedStorage, subject: 'storage that the boot takes from the cluster' },
+  { cost: 'dear', predicts: checkSecondStarts, subject: 'resources that the boot starts' },
 
   // Compare what runs with what is saved.
-  { cost: 'dear', predicts: ifConfParses(checkRingSettings), subject: 'the settings of the running corosync' },
+  { cost: 'dear', predicts: checkRingSettings, subject: 'the settings of the running corosync' },
   { cost: 'dear', predicts: checkKey, subject: 'the key of corosync' },
   { cost: 'dear', predicts: checkWayToPeers, subject: 'the routes to the peers' },
+  { cost: 'dear', predicts: checkResourceNetwork, subject: 'the networks of the resources' },
   { cost: 'dear', predicts: checkFirewall, subject: 'the saved firewall' },
   { cost: 'dear', predicts: checkStartState, subject: 'the state in which this node joins' },
   { cost: 'live', predicts: checkVotes, subject: 'the votes' },
@@ -198,6 +210,7 @@ export const checks: readonly Row[] = [
   { cost: 'live', predicts: checkLastStart, subject: 'the last start' },
 
   { cost: 'live', examines: examineCluster, subject: 'peers and resources' },
+  { cost: 'live', examines: examineRings, subject: 'the rings of corosync' },
   { cost: 'live', examines: examineRemoteNode, subject: 'the connection of a remote node' },
   { cost: 'live', examines: examineDisk, subject: 'the disk of the daemons' },
 ];
