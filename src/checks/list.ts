@@ -2,6 +2,7 @@
 import { isWellFormed, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import type { Running } from '../cluster/evidence.ts';
 import { askMsgwait } from '../cluster/sbd.ts';
+import { corosync } from '../cluster/units.ts';
 import type { Finding } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import { checkAgents, checkBans } from './boot/agents.ts';
@@ -62,8 +63,7 @@ import { checkPeers } from './node/peers.ts';
 import { checkPrograms, checkVersions } from './node/programs.ts';
 import { checkResourcesMayStart } from './node/resources.ts';
 import { fullDisk } from './node/space.ts';
-import type { Outcome } from './outcome.ts';
-import type { Judged, Result } from './result.ts';
+import { cannotKnow, notApplicable, type Outcome } from './outcome.ts';
 import { checkOtherStarters } from './starters/findings.ts';
 
 /** A start has no tools, because it must not wait for programs or other nodes. */
@@ -74,6 +74,7 @@ export interface Tools {
 }
 
 type Check<Found> = (node: NodeFacts, tools?: Tools) => Promise<readonly Found[]> | readonly Found[];
+type DecidingCheck = (node: NodeFacts, tools?: Tools) => Promise<Outcome>;
 
 /**
  * A `light` check asks only systemd and files, so even a start runs it. A `live` one depends on the moment, and runs
@@ -91,14 +92,9 @@ export type Row = {
   /** These findings cannot touch the verdict, so a verb that wants only the verdict may skip them. */
   (
     | { readonly advises: Check<Finding & { readonly nextBoot?: never }> }
-    | {
-        readonly decides: (
-          node: NodeFacts,
-          tools?: Tools,
-        ) => Promise<Outcome | readonly Judged[]> | Outcome | readonly Judged[];
-      }
+    | { readonly decides: DecidingCheck }
     /** Only root can run these. */
-    | { readonly predicts: (node: BootNode) => Promise<Outcome | readonly Result[]> }
+    | { readonly predicts: (node: BootNode) => Promise<Outcome> }
     /** These need a running cluster, and say what keeps it from working now. */
     | { readonly examines: (running: Running, ports: Ports, signal: AbortSignal) => Promise<Examined> }
   );
@@ -107,10 +103,20 @@ export type Row = {
  * Skips a check if corosync.conf has a syntax error, which `corosync -t` reports. Findings from such a file would blame
  * settings that are correct.
  */
-function ifConfParses<Node extends NodeFacts, Found>(
-  check: (node: Node, tools?: Tools) => Promise<Found>,
-): (node: Node, tools?: Tools) => Promise<Found | never[]> {
-  return async (node, tools) => (isWellFormed((await readCorosyncConf(node.files)) ?? '') ? check(node, tools) : []);
+function ifConfParses<Found>(check: Check<Found>): Check<Found> {
+  return async (node, tools) => ((await confParses(node)) ? check(node, tools) : []);
+}
+
+/** corosync may accept a file that muster cannot parse, so the check has not passed. */
+function unknownUnlessConfParses(check: DecidingCheck): DecidingCheck {
+  return async node => {
+    if (!node.services.includes(corosync)) return notApplicable;
+    return (await confParses(node)) ? check(node) : cannotKnow('muster cannot parse corosync.conf');
+  };
+}
+
+async function confParses({ files }: NodeFacts): Promise<boolean> {
+  return isWellFormed((await readCorosyncConf(files)) ?? '');
 }
 
 function withTools(check: (node: NodeFacts, commands: Tools['commands'], signal: AbortSignal) => Promise<Finding[]>) {
@@ -118,7 +124,7 @@ function withTools(check: (node: NodeFacts, commands: Tools['commands'], signal:
     tools ? check(node, tools.commands, tools.signal) : [];
 }
 
-const checkSbdDelay: Check<Judged> = (node, tools) =>
+const checkSbdDelay: DecidingCheck = (node, tools) =>
   checkSbd(node, tools && (settings => askMsgwait(settings, tools.commands, tools.signal)));
 const checkPatterns: Check<Finding> = (node, tools) => checkStars(tools ? 'error' : 'warning')(node);
 /** Only a start offers `muster skip`, which these findings rule out. */
@@ -143,10 +149,10 @@ export const checks: readonly Row[] = [
   { cost: 'light', advises: checkStopAfterPacemaker, subject: 'stopAfterPacemaker:' },
   { cost: 'light', advises: checkTimeouts, subject: 'the time limit of muster.service' },
   { cost: 'light', advises: ifConfParses(checkFencing), subject: 'whether peers may fence this node at boot' },
-  { cost: 'light', decides: ifConfParses(conf.checkQuorumProvider), subject: 'the quorum provider' },
-  { cost: 'light', decides: ifConfParses(conf.checkRingLoopback), subject: 'the ring address' },
+  { cost: 'light', decides: unknownUnlessConfParses(conf.checkQuorumProvider), subject: 'the quorum provider' },
+  { cost: 'light', decides: unknownUnlessConfParses(conf.checkRingLoopback), subject: 'the ring address' },
   { cost: 'light', advises: ifConfParses(conf.checkRequireQuorum), subject: 'requireQuorum:' },
-  { cost: 'light', decides: ifConfParses(conf.checkQuorumDevice), subject: 'the quorum device' },
+  { cost: 'light', decides: unknownUnlessConfParses(conf.checkQuorumDevice), subject: 'the quorum device' },
   { cost: 'light', advises: checkIscsiLogin, subject: 'the iSCSI login' },
   { cost: 'light', advises: ifConfParses(checkSbdQuorum), subject: 'whether sbd trusts the quorum device' },
   { cost: 'light', advises: checkComments, subject: 'comments of the prerequisites file' },

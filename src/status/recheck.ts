@@ -1,5 +1,6 @@
 /** Checks whether the result of the last run still holds, before `muster status` repeats it. */
 import { isClusterDisabled } from '../gate/enabled.ts';
+import { corosync } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { defaults } from '../config/fields.ts';
 import { diagnose } from '../diagnose/diagnosis.ts';
@@ -12,6 +13,7 @@ import type { Milliseconds } from '../lib/duration.ts';
 import { dateOf } from '../lib/iso-time.ts';
 import { missedPrerequisites } from '../report/phrases/outcome.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
+import { isUp } from '../systemd/systemd.ts';
 import { inTime, type Inspection } from './inspection.ts';
 import { guardOf } from './node-files.ts';
 import type { Recheck, StatusView } from './view.ts';
@@ -47,6 +49,9 @@ async function recheckPrerequisite(
   const { name } = missed;
   const current = config.prerequisites.find(one => one.name === name);
   if (!current) return { isResolved: true, fact: `${name} is no longer in the file` };
+  // `corosync -t` writes to the logs, and on a running node the forecast watches corosync.conf and the ring address.
+  if (current.spec.kind === 'corosync-config' && isUp(await ports.systemd.unit(corosync)))
+    return { isResolved: true, fact: 'corosync runs now' };
 
   const { status, reason, hint } = await conditionOf(current.spec, current.polling, ports).look(signal);
   if (status === 'met') return { isResolved: true, fact: `${name} is met now` };
