@@ -63,7 +63,8 @@ export async function runWithMemo<Row extends Pick<Checked, 'subject'>>(
   run: (rows: readonly Row[], node: BootNode) => Promise<Checked[]>,
 ): Promise<Checked[]> {
   const { files, clock } = node.ports;
-  const reused = memo.entries.filter(({ expiresAt }) => clock.now() < expiresAt);
+  const now = clock.now();
+  const reused = memo.entries.filter(({ expiresAt }) => now < expiresAt);
   const due = rows.filter(({ subject }) => !reused.some(({ checked }) => checked.subject === subject));
   if (due.length === 0) return reused.map(({ checked }) => checked);
 
@@ -74,7 +75,7 @@ export async function runWithMemo<Row extends Pick<Checked, 'subject'>>(
   const fresh = await run(due, { ...(await bootNodeOf({ ...node, ports })), patience });
   node.signal.throwIfAborted();
 
-  const entries = [...reused, ...fresh.map(checked => createEntry(checked, memo, clock.now()))];
+  const entries = [...reused, ...fresh.map(checked => createEntry(checked, memo, now))];
   const text = JSON.stringify({ ...memo, stamps, entries } satisfies Memo);
   if (node.isClusterUp) await files.write(memoPath, text, 0o600).catch(logError);
   return entries.map(({ checked }) => checked);

@@ -20,7 +20,7 @@ const crashed: Setup = {
 it.each<[string, string, string, Setup]>([
   ['nothing in the way', 'starts', 'this node starts', {}],
   ['two are gone', 'waits', 'this node would wait for a and b', { file: `prerequisites: { a: ${gone}, b: ${gone} }` }],
-  ['an optional one is gone', 'starts', 'this node starts', { it: 'path: /gone, required: false' }],
+  ['an optional one is gone', 'unknown', 'this node may start without it', { it: 'path: /gone, required: false' }],
   [
     'only a later service requires it',
     'starts',
@@ -126,7 +126,7 @@ describe('corosync.conf', () => {
       'corosync-refuses',
       { ...refused, isQuick: true, changed: [usualConf] },
     ],
-    ['with one ring of two', 'starts', rings('10.78.0.11', '10.77.0.11')],
+    ['with one ring of two', 'starts', { ...rings('10.78.0.11', '10.77.0.11'), commands: { 'corosync-cmapctl': { stdout: 'runtime.members.1.status (str) = joined\nruntime.members.2.status (str) = left' } } }],
     ['with a ring address that is nowhere', 'unmet-now', rings('10.77.0.57')],
     ['changed, with a ring address of unknown origin', 'unknown', { ...rings('10.77.0.11'), changed: [usualConf] }],
     [

@@ -277,5 +277,5 @@ test.each([
 ])('install explains a %s pacemaker with the drop-in %j', async (unitFileState, text, words) => {
   const node = machine({ 'pacemaker.service': { unitFileState } });
   node.tree.put(`${unitFolder}/pacemaker.service.d/a.conf`, text);
-  expect((await node.install()).join('\n')).toContain(words);
+  expect((await install(node)).join('\n')).toContain(words);
 });

@@ -135,7 +135,7 @@ describe('the full disk of pacemaker', () => {
 test.each([
   ['enabled', 'failed', ['conflict']],
   ['disabled', 'failed', []],
-  ['enabled', 'inactive', []],
+  ['enabled', 'active', []],
 ] as const)('beside pacemaker, a pacemaker_remote that is %s and %s', async (unitFileState, initially, codes) => {
   const former = node({ units: [{ name: 'pacemaker_remote.service', unitFileState, initially }] });
   await former.run('up');

@@ -53,7 +53,7 @@ it.each([
     'failed',
     [expect.objectContaining({ code: 'unit-masked', nextBoot: { is: 'stays-down' } })],
   ],
-])('the services %s with %j: %s', async (services, app, status, results) => {
+] as const)('the services %s with %j: %s', async (services, app, status, results) => {
   node.file = `services: [${services}]`;
   node.units['app.service'] = app;
   expect(await checkServicesLoad(await node.bootNode())).toEqual({ status, results });
