@@ -11,17 +11,21 @@ import { isInPrefix, isUnchangedSinceStart } from '../../outlook/network/saved-s
 import { clusterProvides, type Provided } from '../cluster-provides.ts';
 import { cannotKnow, combine, notApplicable, passed, passedWithLimit, type Outcome } from '../outcome.ts';
 import { seenBy, type BootNode } from './boot-node.ts';
+import { resourcesForThisNode } from './placement.ts';
 import { nextHopTo, routeTo } from './routes.ts';
 
 export async function checkResourceNetwork(node: BootNode): Promise<Outcome> {
   const provided = clusterProvides(await node.cib()).filter(({ by }) => !by.isDisabled);
-  const parts = provided.flatMap(({ by }) => [
-    checkInterface(by, provided, node),
-    ...targetsOf(by).map(host => checkTarget(host, by, provided, node)),
-  ]);
-  const outcomes = await Promise.all(parts);
-  // One lost card would otherwise be named once for each of its floating addresses.
-  return outcomes.find(({ status }) => status !== 'passed') ?? combine([...new Set(outcomes)]);
+  const sound = new Set<Outcome>();
+  for (const { by } of provided) {
+    const ofTargets = targetsOf(by).map(host => checkTarget(host, by, provided, node));
+    for (const outcome of await Promise.all([checkInterface(by, provided, node), ...ofTargets])) {
+      if (outcome.status === 'passed') sound.add(outcome);
+      // The first doubt is enough, or a lost card would be named once for each of its floating addresses.
+      else if ((await resourcesForThisNode(node)).some(({ id }) => id === by.id)) return outcome;
+    }
+  }
+  return combine([...sound]);
 }
 
 const unread = passedWithLimit('networks of resources whose settings it cannot read');
@@ -38,8 +42,15 @@ async function checkInterface(resource: Resource, provided: readonly Provided[],
   if (!/:(IPaddr2?|IPv6addr|ethmonitor)$/.test(agent)) return notApplicable;
   const [card = ''] = (parameters.get('nic') ?? parameters.get('interface') ?? '').split(':');
   const floating = canonicalAddress(parameters.get('ip') ?? parameters.get('ipv6addr') ?? '');
-  const link = card || (floating && (await findLinkBeside(floating, provided, node)));
-  if (!link || !(await isOfBoot(link, provided, node))) return notApplicable;
+  const link = card === '' ? await findLinkBeside(floating ?? '', provided, node) : card;
+  if (link === undefined) {
+    const mayComeWithResource = provided.some(({ links }) => links.length > 0);
+    if (floating === undefined || mayComeWithResource) return notApplicable;
+    return cannotKnow(`${id}: no interface of this node is in the network of ${floating}`);
+  }
+  if (needsNoSettings(link, provided)) return notApplicable;
+  if (!(await linksNow(node)).some(({ names, up }) => up && names.includes(link)))
+    return cannotKnow(`${id}: its interface ${link} is down or missing`);
 
   const saved = await savedSettingsOf(link, node);
   if (floating !== undefined && saved?.addresses.includes(floating))
@@ -60,8 +71,9 @@ async function checkTarget(
   const [address] = knownAddresses(host, (await node.files.read('/etc/hosts')) ?? '');
   if (address === undefined) return unresolved;
   const hop = await nextHopTo(address, node);
-  if (hop === undefined || !(await isOfBoot(hop.link, provided, node))) return notApplicable;
   if (provided.some(({ by }) => setsRouteTo(address, by))) return notApplicable;
+  if (hop === undefined) return cannotKnow(`${id}: this node has no route to ${address}`);
+  if (needsNoSettings(hop.link, provided)) return notApplicable;
 
   const route = await routeTo(address, hop, node);
   const entry = node.config.prerequisites.find(({ spec }) => spec.kind === 'ping' && spec.settings.ping === host);
@@ -86,18 +98,18 @@ async function findLinkBeside(
   )?.name;
 }
 
-/** True if the interface is here now, and neither the kernel nor a resource makes it. */
-async function isOfBoot(link: string, provided: readonly Provided[], node: BootNode): Promise<boolean> {
-  if (link === 'lo' || provided.some(({ links }) => links.includes(link))) return false;
-  return (await linksNow(node)).some(({ name }) => name === link);
+function needsNoSettings(link: string, provided: readonly Provided[]): boolean {
+  return link === 'lo' || provided.some(({ links }) => links.includes(link));
 }
 
 async function judge(id: string, thing: NetworkThing, node: BootNode): Promise<Outcome> {
   const saved = await savedSettingsOf(thing.link, node);
   if (saved === undefined) return unread;
-  // muster cannot read these settings, but they are those with which this boot has set the interface up.
-  const isUnread = saved.doubt !== undefined && saved.obstacle === undefined;
-  if (isUnread && (await isUnchangedSinceStart(saved.folders, saved.manager, node))) return unread;
   const judgement = await judgeSettings(thing, saved, node);
-  return judgement.is === 'saved' ? passed : cannotKnow(`${id}: ${judgement.reason}`);
+  if (judgement.is === 'saved') return passed;
+
+  // A doubt about the very settings with which this boot has set the interface up would never go away.
+  const isUnread = judgement.is === 'doubtful' && (saved.doubt !== undefined || saved.hasOtherRoutes);
+  if (isUnread && (await isUnchangedSinceStart(saved.folders, saved.manager, node))) return unread;
+  return cannotKnow(`${id}: ${judgement.reason}`);
 }

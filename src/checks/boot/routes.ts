@@ -31,7 +31,9 @@ const lengthOf = ({ prefix }: SavedRoute): number => Number(prefix.split('/')[1]
 export async function routeTo(address: string, { link, via }: NextHop, node: BootNode): Promise<NetworkThing> {
   const family = familyOf(address);
   const leadsThere = ({ prefix }: SavedRoute): boolean => isInPrefix(address, prefix);
-  const rivals = (await changedRoutesBeside(link, node)).filter(leadsThere);
+  const saved = await savedSettingsOf(link, node);
+  const isUnchanged = saved === undefined || (await isUnchangedSinceStart(saved.folders, saved.manager, node));
+  const rivals = isUnchanged ? [] : (await routesBeside(link, node)).filter(leadsThere);
   const addresses = (await linksNow(node)).find(({ name }) => name === link)?.addresses ?? [];
   const hasDynamicAddress = addresses.some(({ local, dynamic }) => dynamic && familyOf(local) === family);
 
@@ -45,7 +47,9 @@ export async function routeTo(address: string, { link, via }: NextHop, node: Boo
 
     const longest = Math.max(...own.map(lengthOf));
     if (rivals.some(route => lengthOf(route) >= longest)) return undefined;
-    if (own.some(route => lengthOf(route) === longest && route.via !== via)) return undefined;
+    const gateways = own.filter(route => lengthOf(route) === longest).map(route => route.via);
+    if (isUnchanged && gateways.includes(via)) return true;
+    if (gateways.some(gateway => gateway !== via)) return undefined;
     if (via === undefined || isLearnt || isLinkLocal) return true;
     const reachesGateway = routes.some(route => route.via === undefined && isInPrefix(via, route.prefix));
     return reachesGateway ? true : undefined;
@@ -54,10 +58,8 @@ export async function routeTo(address: string, { link, via }: NextHop, node: Boo
   return { name: `a route to ${address}${via === undefined ? '' : ` via ${via}`}`, link, isIn };
 }
 
-/** Returns the saved routes of the other interfaces that have an address, unless they are those of this boot. */
-async function changedRoutesBeside(link: string, node: BootNode): Promise<SavedRoute[]> {
-  const own = await savedSettingsOf(link, node);
-  if (own === undefined || (await isUnchangedSinceStart(own.folders, own.manager, node))) return [];
+/** Returns the saved routes of the other interfaces that have an address. */
+async function routesBeside(link: string, node: BootNode): Promise<SavedRoute[]> {
   const others = (await linksNow(node)).filter(
     ({ name, addresses }) =>
       name !== link && name !== 'lo' && addresses.some(({ local }) => !local.startsWith('fe80:')),

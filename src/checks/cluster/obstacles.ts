@@ -42,7 +42,8 @@ export async function examineRemoteNode(running: Running, ports: Ports, signal: 
   if (!(await isRemoteConnected(ports.files))) return nothing;
 
   const [view, node] = await Promise.all([askCrmMon(ports, signal, 3000), askNodeName(ports, signal, 3000)]);
-  return 'reason' in view ? nothing : examineResources({ ...running, view, node }, ports, signal);
+  if ('reason' in view) return unchecked('the resources', view.reason);
+  return examineResources({ ...running, view, node }, ports, signal);
 }
 
 /**
@@ -62,7 +63,11 @@ export async function examineCluster(running: Running, ports: Ports, signal: Abo
     (obstacles): Examined => ({ ...nothing, obstacles }),
     (error: unknown) => unchecked('the peers', error),
   );
-  if (view === undefined || ofPeers.obstacles.some(({ blocks }) => blocks)) return ofPeers;
+  if (ofPeers.obstacles.some(({ blocks }) => blocks)) return ofPeers;
+  if (view === undefined) {
+    if (ofPeers.failures || !running.units.includes(pacemaker)) return ofPeers;
+    return { ...unchecked('the resources', 'crm_mon gave no answer'), obstacles: ofPeers.obstacles };
+  }
   // A `ready:` of the file replaces the check that learns the name of this node.
   const node = running.node ?? (await askNodeName(ports, signal, timeout).catch(logError));
   const examined = await examineResources({ ...running, view, node }, ports, signal).catch((error: unknown) =>
@@ -78,7 +83,11 @@ export async function examineCluster(running: Running, ports: Ports, signal: Abo
  * `cibadmin --bump` raises the version without saving.
  */
 async function unsavedCib({ commands, files }: Ports, signal: AbortSignal): Promise<Obstacle | undefined> {
-  const ask = async (...argv: string[]) => (await commands.run(argv, { timeout, signal })).stdout;
+  const ask = async (program: string, ...args: string[]): Promise<string> => {
+    const result = await commands.run([program, ...args], { timeout, signal });
+    if (result.timedOut) throw new Error(`${program} gave no answer`);
+    return result.stdout;
+  };
   const errors = ['-b', '-t', 'pacemaker-based', '-p', 'err', ...(await fromOwnUsers(pacemaker, files))];
   const log = await ask('journalctl', '--output=cat', '--lines=1000', ...errors);
   if (!/Disabling (?:CIB )?disk writes/.test(log)) return undefined;

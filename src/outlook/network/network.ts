@@ -83,9 +83,9 @@ export async function judgeSettings(thing: NetworkThing, saved: SavedSettings, n
     };
   if (lateFailure !== undefined) return { is: 'fails-later', reason: lateFailure };
 
-  const reason = isSaved
-    ? await doubtAboutLowerLinks(link, node)
-    : `muster cannot tell whether ${place} sets up ${name}`;
+  if (!isSaved) return { is: 'doubtful', reason: `muster cannot tell whether ${place} sets up ${name}` };
+
+  const reason = await doubtAboutLowerLinks(link, saved, node);
   return reason === undefined ? { is: 'saved' } : { is: 'doubtful', reason };
 }
 
@@ -95,17 +95,20 @@ async function contradictsManager(saved: SavedSettings, node: RunningNode): Prom
 }
 
 /** A bond, a bridge or a VLAN gets its address even if the cards below it stay down. */
-async function doubtAboutLowerLinks(link: string, node: RunningNode): Promise<string | undefined> {
+async function doubtAboutLowerLinks(
+  link: string,
+  upper: SavedSettings,
+  node: RunningNode,
+): Promise<string | undefined> {
   const entries = (await node.ports.files.list(`/sys/class/net/${link}`)) ?? [];
   const lowerLinks = entries.flatMap(entry => /^lower_(.+)/.exec(entry)?.[1] ?? []);
-  const upper = await savedSettingsOf(link, node);
-  if (lowerLinks.length === 0 || upper === undefined) return undefined;
+  if (lowerLinks.length === 0) return undefined;
   if (await isUnchangedSinceStart(upper.folders, upper.manager, node)) return undefined;
 
   for (const lower of lowerLinks) {
     const saved = await savedSettingsOf(lower, node);
     if (saved?.isReplaced) return `${saved.place} would take over ${lower}, which ${link} needs`;
-    const doubt = saved?.obstacle?.reason ?? saved?.doubt ?? (await doubtAboutLowerLinks(lower, node));
+    const doubt = saved?.obstacle?.reason ?? saved?.doubt ?? (await doubtAboutLowerLinks(lower, upper, node));
     if (doubt !== undefined) return doubt;
   }
   return undefined;

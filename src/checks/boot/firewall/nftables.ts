@@ -15,7 +15,7 @@ const script = `file=$1; shift
 nft -f "$file" 2>/dev/null || { for link; do ip link add "$link" type veth || true; done; nft -f "$file"; } >&2
 nft --json list ruleset`;
 
-/** Returns undefined if the boot loads no rule that may stop more than the running ones do. */
+/** Returns undefined if the boot loads no rules. */
 export async function savedNftables(node: BootNode): Promise<Firewall | undefined> {
   if (!(await runsAtBoot(unit, node))) return undefined;
   const line = startCommandsOf(await readUnit(unit, node))
@@ -32,7 +32,6 @@ export async function savedNftables(node: BootNode): Promise<Firewall | undefine
     outputOf(['unshare', '--net', 'sh', '-ec', script, 'sh', place, ...links], node).then(readRuleset),
     outputOf(['nft', '--json', 'list', 'ruleset'], node).then(readRuleset),
   ]);
-  if (findRestriction(saved, running, 'all') === undefined) return undefined;
   return {
     place,
     remedy: `add a rule for it to ${place}`,
@@ -43,8 +42,10 @@ export async function savedNftables(node: BootNode): Promise<Firewall | undefine
 
 function compare(packet: Packet, saved: Ruleset, running: Ruleset): Passage {
   const [now, then] = [passageThrough(running, packet), passageThrough(saved, packet)];
-  // The peer is a member, so either muster misreads these rules, or this ring is not the one that works.
-  if (now === 'blocked') return 'unknown';
+  // The peer is a member, so muster may misread these rules. Or only a connection from before them keeps the ring alive.
+  if (now === 'blocked') return then === 'open' ? 'open' : 'unknown';
+  // Rules that muster cannot follow are proven as long as they run.
+  if (findRestriction(saved, running, 'all') === undefined) return 'open';
   return now === 'replies-only' && then === now ? 'open' : then;
 }
 
