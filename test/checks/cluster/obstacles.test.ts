@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { cibPath } from '../../../src/cluster/cib.ts';
 import { crmMonCommand } from '../../../src/cluster/crm-mon.ts';
-import { findObstacles } from '../../../src/checks/run.ts';
+import { examineRunningNode, findObstacles } from '../../../src/checks/run.ts';
 import type { Obstacle } from '../../../src/messages/findings.ts';
 import type { Report } from '../../../src/report/report.ts';
 import type { StatusDocument } from '../../../src/status/for-programs.ts';
@@ -296,4 +296,19 @@ describe('a resource that has failed everywhere', () => {
     const { obstacles } = await status(withFailure(among(['silent'])));
     expect(obstacles.map(({ code }) => code)).toEqual(['peer-silent']);
   });
+});
+
+test.each([
+  ['crm_mon', 'the resources'],
+  ['journalctl', 'the disk of the daemons'],
+])('if %s gives no answer, muster has not checked %s', async (program, subject) => {
+  const { ports, host } = among([], {}).world;
+  const run: typeof ports.commands.run = async (argv, options) => ({
+    ...(await ports.commands.run(argv, options)),
+    ...(argv[0] === program && { timedOut: true, exitCode: undefined, stdout: '' }),
+  });
+  const running = { units: ['corosync.service', 'pacemaker.service'], view: undefined };
+  const slow = { ...ports, commands: { ...ports.commands, run } };
+  const { failures: unchecked } = await host.clock.run(examineRunningNode(running, slow, new AbortController().signal));
+  expect(unchecked).toContainEqual(expect.objectContaining({ subject, failure: `${program} gave no answer` }));
 });

@@ -71,12 +71,59 @@ const keyfile = `[connection]\nuuid=${uuid}\ninterface-name=br5\n[ipv4]\nmethod=
 const rival = (priority: number): Setup => ({
   files: { [own]: keyfile, [other]: `[connection]\ninterface-name=br5\nautoconnect-priority=${priority}\n` },
 });
+const auto = keyfile.replace('manual', 'auto');
+const unmanaged = (specs: string): Setup => ({
+  commands: { 'NetworkManager --print-config': { stdout: `[keyfile]\nunmanaged-devices=${specs}\n` } },
+});
+const unbound = (lines: string): Setup => ({
+  files: { [own]: keyfile, [other]: `[connection]\nautoconnect-priority=1\n${lines}`, '/sys/class/net/br5/device': '' },
+});
 const lost = 'network-not-saved';
 
 it.each<[string, string, Setup]>([
   ['is sound', 'starts', {}],
   ['has the gateway beside its address', 'starts', route('default', '10.88.0.1')],
   ['others can read', lost, { modes: {} }],
+  ['asks for a lease in vain, even after a good boot', 'unknown', { files: { [own]: auto }, lastBoot: 'met' }],
+  [
+    'has its lease',
+    'starts',
+    { files: { [own]: auto }, commands: { [`${nmcli} DHCP4 device show br5`]: { stdout: 'x' } } },
+  ],
+  ['waits for a lease for ever', 'starts', { files: { [own]: `${auto}dhcp-timeout=2147483647` } }],
+  [
+    'waits for a router beside its only address',
+    'unknown',
+    { it: 'link: br5', files: { [own]: '[connection]\n[ipv4]\nmethod=disabled\n[ipv6]\naddress1=fd00::11/64' } },
+  ],
+  ['has no address to lose', 'starts', { it: 'link: br5', files: { [own]: '[connection]' } }],
+  ['has a comment after its address', 'unknown', { files: { [own]: keyfile.replace('/24', '/24 # ring') } }],
+  [
+    'gets an id for nmcli',
+    lost,
+    { commands: { '…id=unnamed\\n\'; cat "$1"; } | nmcli --offline connection modify': { exitCode: 1 } } },
+  ],
+  ['nmcli refuses, although the daemon runs with it', 'unknown', { commands: { '…--offline': { exitCode: 1 } } }],
+  [
+    'has changed beside an old nmcli',
+    'unknown',
+    { changed: [own], commands: { '…--offline': { exitCode: 2, stderr: "'--offline'" } } },
+  ],
+  [
+    'a disabled daemon would not read',
+    lost,
+    { enabled: [], units: { 'NetworkManager.service': { activeState: 'active' } } },
+  ],
+  ['a broken daemon would not read', lost, { commands: { NetworkManager: { exitCode: 1 } } }],
+  ['is unmanaged by its hardware address', lost, unmanaged('eth7;mac:52:54:00:00:00:01')],
+  ['is unmanaged by its exact name', lost, unmanaged('eth7, interface-name:=br5')],
+  ['may be an exception', 'starts', unmanaged('*,except:type:bridge')],
+  ['is not among the unmanaged', 'starts', unmanaged('eth7')],
+  ['has a rival for any card', lost, unbound('type=ethernet')],
+  ['has a rival of another type', 'starts', unbound('type=wifi')],
+  ['has a rival for other names', 'starts', unbound('type=ethernet\n[match]\ninterface-name=eth*')],
+  ['has a rival for such names', lost, unbound('type=ethernet\n[match]\ninterface-name=eth*;br*')],
+  ['has a copy with the same UUID', lost, { files: { [own]: keyfile, [other]: keyfile.replace('0.13', '0.14') } }],
   ['is gone', lost, { files: {} }],
   ['has another address', lost, { files: { [own]: keyfile.replace('0.13', '0.14') } }],
   ['names another interface', lost, { files: { [own]: keyfile.replace('br5', 'br6') } }],
@@ -100,5 +147,8 @@ it.each<[string, string, Setup]>([
   ],
 ])('a keyfile that %s: %s', async (_, answer, setup) => {
   const usual = { ...managed({}, own), files: { [own]: keyfile }, modes: { [own]: 0o600, [other]: 0o600 } };
-  expect(await answerOf({ ...usual, ...setup, commands: { ...usual.commands, ...setup.commands } })).toBe(answer);
+  const changed = answer === lost ? ['/etc/NetworkManager/NetworkManager.conf'] : [];
+  expect(await answerOf({ ...usual, changed, ...setup, commands: { ...usual.commands, ...setup.commands } })).toBe(
+    answer,
+  );
 });

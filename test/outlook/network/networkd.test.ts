@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { ScriptedAnswer } from '../../harnesses/simulation/commands.ts';
-import { answerOf, type Setup } from '../support/running-node.ts';
+import { networkdSettings } from '../../../src/outlook/network/networkd.ts';
+import { answerOf, askNode, type Setup } from '../support/running-node.ts';
 
 const own = '/etc/systemd/network/20-lan.network';
 const usual: Setup = {
@@ -25,7 +26,18 @@ const earlier = '/etc/systemd/network/10-all.network';
 const generated = '/run/systemd/network/10-netplan-eth1.network';
 const ofNetplan = (answer: ScriptedAnswer): Setup => ({
   ...managed(saved, { '/usr/libexec/netplan/generate': '' }, generated),
+  changed: ['/etc/netplan/lan.yaml'],
+  enabled: [],
+  units: { 'systemd-networkd.service': {} },
   commands: { '…netplan/generate': answer },
+});
+const dropIn = `${own}.d/more.conf`;
+const denied = (path: string, mode = 0o640, asked = path): Setup => ({
+  modes: { [path]: mode },
+  changed: [own],
+  commands: {
+    [`setpriv --reuid=systemd-network --regid=systemd-network --init-groups test -r ${asked}`]: { exitCode: 1 },
+  },
 });
 const leased: Setup = { links: { eth1: [{ local: '10.88.0.11', dynamic: true }] } };
 
@@ -41,14 +53,41 @@ it.each<[string, string, Setup]>([
   ['from DHCP', 'starts', { ...managed('[Network]\nDHCP=ipv4\n'), ...leased }],
   ['from a lease without an end', 'unknown', managed('[Network]\nDHCP=ipv4\n', { '/run/systemd/netif/leases/3': '' })],
   ['static now, and DHCP in the file', 'network-not-saved', managed('[Network]\nDHCP=ipv4\n')],
-  ['a file that only root can read', 'network-not-saved', { ...managed(saved), modes: { [own]: 0o600 } }],
+  ['a file that only root can read', 'network-not-saved', { ...managed(saved), ...denied(own) }],
+  ['a file that its group can read', 'starts', { ...managed(saved), modes: { [own]: 0o640 } }],
+  ['another name', 'network-not-saved', { ...managed(`Name=\nName=eht1\n${saved}`), changed: [own] }],
+  ['another name in the file that networkd runs with', 'unknown', managed(`Name=\nName=eht1\n${saved}`)],
+  ['a comment after the address', 'unknown', managed(saved.replace('/24', '/24 # ring'))],
+  ['a drop-in that only root can read', 'unknown', { ...managed(saved, { [dropIn]: '' }), ...denied(dropIn) }],
   [
-    'a file that its group can read',
-    'starts',
-    { ...managed(saved), modes: { [own]: 0o640 }, commands: { stat: { stdout: 'root systemd-network' } } },
+    'a folder of drop-ins that is closed',
+    'unknown',
+    { ...managed(saved, { [dropIn]: '' }), ...denied(`${own}.d`, 0o754, `${own}.d/.`) },
   ],
-  ['another name', 'network-not-saved', managed(`Name=\nName=eht1\n${saved}`)],
-  ['another hardware address', 'network-not-saved', managed(`MACAddress=52:54:00:00:00:02\n${saved}`)],
+  [
+    'a link to a file of root',
+    'network-not-saved',
+    { ...managed(saved), ...denied(own, 0o777), symlinks: { [own]: '/root/lan' } },
+  ],
+  ['a file for everybody, which needs no question', 'starts', { ...managed(saved), ...denied(own, 0o604) }],
+  [
+    'rights that muster cannot test',
+    'unknown',
+    { ...managed(saved), ...denied(own), commands: { setpriv: { exitCode: 1, stderr: 'no such user' } } },
+  ],
+  ['an earlier file without a match', 'starts', managed(saved, { [earlier]: '[Network]\n' })],
+  [
+    'an earlier file for this hardware address',
+    'network-not-saved',
+    managed(saved, { [earlier]: '[Match]\nPermanentMACAddress=52:54:00:00:00:01' }),
+  ],
+  ['an earlier backup', 'starts', managed(saved, { [`${earlier}.bak`]: '[Match]\nName=*' })],
+  ['a match that only networkd can judge', 'starts', managed(`Driver=igb\n${saved}`)],
+  [
+    'another hardware address',
+    'network-not-saved',
+    { ...managed(`MACAddress=52:54:00:00:00:02\n${saved}`), changed: [own] },
+  ],
   ['an earlier file that matches', 'network-not-saved', managed(saved, { [earlier]: '[Match]\nName=e*\n' })],
   ['an earlier file for all others', 'starts', managed(saved, { [earlier]: '[Match]\nName=!eth1 lo\n' })],
   ['an earlier file that networkd has passed over', 'starts', managed(saved, { [earlier]: '[Match]\nDriver=igb\n' })],
@@ -91,4 +130,36 @@ it.each<[string, string, Setup]>([
   ['a route of a routing daemon', 'unknown', { ...managed(saved), ...route('10.89.0.0/24', 'bird') }],
 ])('%s: %s', async (_, answer, setup) => {
   expect(await answerOf({ ...usual, ...setup })).toBe(answer);
+});
+
+const settingsWith = (setup: Setup) => askNode({ ...usual, ...setup }, node => networkdSettings('eth1', node));
+const down = { obstacle: { reason: `${own} does not bring eth1 up at boot` } };
+
+it.each<[string, string, object]>([
+  ['[Link]\nActivationPolicy=%', 'manual down always-down', down],
+  ['[Link]\nUnmanaged=no\nUnmanaged=%', 'yes True on 1', down],
+  ['[Network]\nDHCP=no\nDHCP=%', 'yes True on 1 both ipv4 v4', { dynamicFamilies: [4, 6] }],
+  ['[Network]\nDHCP=%', 'no ipv6 yess', { dynamicFamilies: [6], hasOtherRoutes: false, isReplaced: false }],
+  ['[Network]\nIPv6AcceptRA=%', 'no False off 0', { dynamicFamilies: [] }],
+  ['[Network]\nIPv6AcceptRA=no\nDHCP=%', 'yes true', { dynamicFamilies: [4, 6] }],
+  ['[Network]\nIPv6AcceptRA=no\nDHCP=%', 'ipv6', { dynamicFamilies: [6] }],
+  ['[Route]\n%=1', 'NextHop MultiPathRoute DefaultRouteOnDevice Peer', { hasOtherRoutes: true }],
+  ['[Address]\nAddress=10.0.0.1/8\nAddress=%', '10.0.0.2', { addresses: ['10.0.0.2'], hasOtherRoutes: true }],
+  ['[Route]\nGateway=%', '10.0.0.9', { routes: [{ prefix: '0.0.0.0/0', via: '10.0.0.9' }] }],
+])('reads %j with %s', async (text, values, expected) => {
+  for (const value of values.split(' '))
+    expect(await settingsWith(managed(text.replace('%', value)))).toMatchObject(expected);
+});
+
+it.each([
+  ['[NetDev]\nName=eth1', undefined],
+  ['[Peer]\nName=eth1', undefined],
+  ['[NetDev]\nName=eth2', 'no file of networkd creates the interface eth1'],
+])('a virtual interface beside %j', async (netdev, doubt) => {
+  const files = {
+    [own]: '[Match]\nName=eth1',
+    [earlier]: '[Match]\nPermanentMACAddress=52:54:00:00:00:01',
+    '/etc/systemd/network/a.netdev': netdev,
+  };
+  expect(await settingsWith({ files })).toMatchObject({ doubt, place: own, isCurrent: false, isReplaced: true });
 });

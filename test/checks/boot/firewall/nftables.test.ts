@@ -21,13 +21,17 @@ function rulesetOf(expr: readonly object[]): string {
   return JSON.stringify({ nftables: [{ chain }, { set }, ...rules.map(rule => ({ rule }))] });
 }
 
-const saved = (rule: readonly object[], running = [port, accept]): Setup => ({
+const saved = (rule: readonly object[], running: readonly object[] = [port, accept]): Setup => ({
   enabled: ['nftables.service', 'systemd-networkd.service'],
   files: {
     '/lib/systemd/system/nftables.service': '[Service]\nExecStart=/usr/sbin/nft -f /etc/nftables.conf\n',
     '/etc/nftables.conf': '',
   },
   commands: { 'unshare --net': { stdout: rulesetOf(rule) }, 'nft --json': { stdout: rulesetOf(running) } },
+});
+const state = (right: string): object[] => [{ match: { op: 'in', left: { ct: { key: 'state' } }, right } }, accept];
+const unit = (command: string): Setup => ({
+  files: { '/lib/systemd/system/nftables.service': `[Service]\nExecStart=${command}` },
 });
 const blocks = 'firewall-not-saved';
 
@@ -37,15 +41,26 @@ it.each<[string, string, Setup]>([
     'starts',
     saved([match('udp', 'dport', { set: [53, { range: [5404, 5412] }] }), { counter: {} }, accept]),
   ],
+  ['only replies', 'unknown', saved(state('established'))],
+  ['only replies, as now', 'starts', saved(state('established'), state('established'))],
+  ['only the first packet', blocks, saved(state('new'))],
+  ['no port, while it has a rate now', blocks, saved([], [port, { limit: {} }, accept])],
+  ['no port, as now, although the ring works', 'unknown', saved([], [])],
+  ['the port, which seems closed now', 'starts', saved([port, accept], [])],
+  ['no unit that loads them', 'starts', { ...saved([]), enabled: ['systemd-networkd.service'] }],
+  ['a long option', blocks, merged(saved([]), unit('nft --file /etc/nftables.conf'))],
+  ['an include', blocks, merged(saved([]), unit(`nft 'flush ruleset; include "/etc/nftables.conf"'`))],
+  ['a missing file', 'starts', merged(saved([]), unit('nft -f /etc/gone'))],
+  ['a script that loads them', 'unknown', merged(saved([]), unit('load-rules'))],
   ['another port', blocks, saved([match('udp', 'dport', 5404), accept])],
   ['the port of TCP', blocks, saved([match('tcp', 'dport', 5405), accept])],
   ['a set with the peer', 'starts', saved([match('ip', 'saddr', '@nodes'), accept])],
   ['all but that set', blocks, saved([match('ip', 'saddr', '@nodes', '!='), accept])],
-  ['a jump to the port', 'starts', saved([{ jump: { target: 'cluster' } }])],
+  ['a jump to the port, which may affect other traffic', 'unknown', saved([{ jump: { target: 'cluster' } }])],
   ['a jump to an empty chain', blocks, saved([{ jump: { target: 'empty' } }])],
   [
     'a map of interfaces',
-    'starts',
+    'unknown',
     saved([
       {
         vmap: {
