@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { answerOf, type Setup } from './support/running-node.ts';
+import { toLogInAtBoot } from '../../src/outlook/devices.ts';
+import { answerOf, merged, type Setup } from './support/running-node.ts';
 
 const usual: Setup = { it: 'device: /dev/mapper/lun' };
 const target = 'iqn.2004-01.com.example:san';
@@ -43,6 +44,12 @@ function plain(name: string, place: string): Setup {
   };
 }
 
+function stacked(uuid: string, slave: string): Setup {
+  return merged(overIscsi('automatic'), {
+    files: { '/sys/class/block/dm-0/dm/uuid': uuid, [`/sys/class/block/dm-0/slaves/${slave}`]: '' },
+  });
+}
+
 const withLogin = (login: string): Setup => ({
   file: `prerequisites: { lun: { device: /dev/mapper/lun }, login: { iscsi: "${login}", required: false } }`,
 });
@@ -71,6 +78,43 @@ it.each<[string, string, Setup]>([
   ['a device that a program attaches', 'unknown', plain('rbd0', '/sys/devices/virtual/block/rbd0')],
   ['a device that is gone', 'unmet-now', {}],
   ['a device that is not there while the cluster is down', 'unknown', { isDown: true }],
+  ['a disk of Ceph', 'unknown', plain('rbd0', '/sys/devices/rbd/0/block/rbd0')],
+  ['a disk that sysfs lacks', 'unknown', plain('sda', '')],
+  ['a map without multipathd', 'unknown', { ...overIscsi('automatic'), enabled: ['open-iscsi.service'] }],
+  ['a map with one lasting path', 'starts', stacked('mpath-1', 'loop0')],
+  ['a partition of a map', 'starts', stacked('part1-mpath-1', 'sdb')],
+  ['a volume with one lost disk', 'made-by-hand', stacked('LVM-1', 'loop0')],
+  ['a volume that no boot has shown', 'unknown', stacked('LVM-1', 'sdb')],
+  ['a login by name without a record', 'unknown', { ...overIscsi(undefined), ...withLogin(target) }],
+  ['a manual login that the last boot has made', 'starts', { ...overIscsi('manual'), lastBoot: 'met' }],
+  [
+    'a login that is manual since then',
+    'login-not-at-boot',
+    { ...overIscsi('manual'), lastBoot: 'met', changeTimes: { '/etc/iscsi/nodes': 1e12 } },
+  ],
+  [
+    'a login unit that is disabled since then',
+    'login-not-at-boot',
+    { ...overIscsi('automatic', []), lastBoot: 'met', changed: ['/etc/systemd/system/a'] },
+  ],
 ])('%s: %s', async (_, answer, setup) => {
   expect(await answerOf({ ...usual, ...setup })).toBe(answer);
+});
+
+it.each(['systemd/system/a', 'crypttab', 'lvm/lvm.conf', 'mdadm/a', 'mdadm.conf', 'nvme/a', 'ceph/rbdmap'])(
+  'the last boot proves a volume until /etc/%s changes',
+  async name => {
+    const setup: Setup = { ...usual, ...stacked('LVM-1', 'sdb'), lastBoot: 'met' };
+    expect([await answerOf(setup), await answerOf({ ...setup, changed: [`/etc/${name}`] })]).toEqual([
+      'starts',
+      'unknown',
+    ]);
+  },
+);
+
+it('advises a discovery only without a record', () => {
+  expect(toLogInAtBoot('a', true)).toBe(
+    'make the login automatic: iscsiadm -m node -T a -o update -n node.startup -v automatic',
+  );
+  expect(toLogInAtBoot('a', false)).toMatch(/^discover it: .* -o new; make/);
 });

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { answerOf, up, type Setup } from './support/running-node.ts';
+import { isAddressOf, listenerOutlook, readListeners } from '../../src/outlook/listeners.ts';
+import { answerOf, askNode, up, type Setup } from './support/running-node.ts';
 
 const usual: Setup = { it: 'tcp: "127.0.0.1:5432"' };
 const ss = 'ss --no-header --listening --numeric --processes';
@@ -13,7 +14,7 @@ const ofSocketUnit: Setup = {
   it: 'unix: /var/run/api.sock',
   commands: {
     [ss]: { stdout: 'u_str LISTEN 0 4096 /run/api.sock 81 * 0 users:(("api",pid=70,fd=3),("systemd",pid=1,fd=40))\n' },
-    'systemctl list-sockets': {
+    'systemctl list-sockets --no-legend --full': {
       stdout: '/run/other.socket other.socket other.service\n/run/api.sock api.socket api.service\n',
     },
   },
@@ -56,4 +57,33 @@ it('takes no address from the name of a process', async () => {
   const other = 'LISTEN 0 5 127.0.0.1:8080 0.0.0.0:* users:(("a :5432 b",pid=1,fd=3))\n';
   const setup = behindPort('/user.slice/session-3.scope', 'postgres', other);
   expect(await answerOf({ ...usual, ...setup })).toBe('made-by-hand');
+});
+
+it.each(['containerd.service', 'podman.service', 'a.scope', 'session-3.scope', ''])(
+  'only the last boot speaks for a listener in %j',
+  async unit => {
+    const setup: Setup = { ...usual, ...behindPort(`/system.slice/${unit}`), lastBoot: 'met' };
+    expect([await answerOf(setup), await answerOf({ ...setup, changed: ['/etc/systemd/system/a'] })]).toEqual([
+      'starts',
+      'unknown',
+    ]);
+  },
+);
+
+it('compares whole ports', () => {
+  expect(['*:80', '*:8080', '*:180'].map(address => isAddressOf({ port: 80 }, address))).toEqual([true, false, false]);
+});
+
+it('tells streams from datagrams', async () => {
+  const stdout = ['u_str', 'u_dgr'].map(type => `${type} LISTEN 0 1 /a 8 * 0 users:(("a",pid=7,fd=3))`).join('\n');
+  const found = await askNode({ commands: { [`${ss} --unix`]: { stdout } } }, ({ ports, signal }) =>
+    readListeners('unix', ports.commands, signal),
+  );
+  expect(found.map(({ isStream }) => isStream)).toEqual([true, false]);
+});
+
+it('does not take a time-out for an answer', async () => {
+  await expect(
+    askNode({ commands: { [ss]: { takes: 60_000 } } }, node => listenerOutlook({ port: 80 }, node)),
+  ).rejects.toThrow('ss gave no answer');
 });

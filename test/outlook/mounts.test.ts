@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { answerOf, up, type Setup } from './support/running-node.ts';
+import { mountOutlook } from '../../src/outlook/mounts.ts';
+import { answerOf, askNode, merged, up, type Setup } from './support/running-node.ts';
 
 const mounted = { ...up, subState: 'mounted', unitFileState: '' };
 const usual: Setup = { it: 'mount: /data', units: { 'data.mount': mounted } };
@@ -82,4 +83,66 @@ it.each<[string, string, Setup]>([
   ],
 ])('%s: %s', async (_, answer, setup) => {
   expect(await answerOf({ ...usual, ...setup })).toBe(answer);
+});
+
+function fromFile(fragmentPath: string, text: string, base: Setup): Setup {
+  return merged(base, { files: { [fragmentPath]: text }, ...unit({ fragmentPath, unitFileState: 'disabled' }) });
+}
+const generated = '/run/systemd/generator/data.mount';
+const inactive = unit({ activeState: 'inactive' });
+type Row = [string, string, Setup];
+
+it.each<Row>([
+  ...['gpfs', 'beegfs', 'acfs', 'vxfs', 'autofs', 'fuse', 'fuse.a'].map((type): Row => [
+    type,
+    'unknown',
+    withLine('', { type }),
+  ]),
+  ['neither mounted nor in fstab', 'unknown', inactive],
+  ['never mounted in this boot', 'unknown', { ...usualLine, ...inactive }],
+  ['ro and then rw', 'returns', withLine('/dev/sdb /data xfs ro,rw')],
+  ['any type', 'returns', withLine('/dev/sdb /data auto rw')],
+  ['one of two types', 'returns', withLine('/dev/sdb /data ext4,xfs rw')],
+  ['only its automount point', 'returns', withLine('/dev/sdb /data xfs rw', { type: 'autofs' })],
+  ['the same share', 'returns', withLine('a:/x/ /data nfs rw', { type: 'nfs4', source: 'a:/x//' })],
+  ['a bind', 'returns', withLine('/etc /data none bind')],
+  ['a bind of nothing', 'mount-not-at-boot', withLine('/gone /data none bind')],
+  ['an rbind of nothing', 'mount-not-at-boot', withLine('/gone /data none rbind')],
+  ['a loop device', 'made-by-hand', merged(withLine('/dev/loop0 /data xfs rw'), { files: { '/dev/loop0': '' } })],
+  ['no disk in an image', 'unknown', { ...withLine('/dev/a /data xfs rw'), ...inactive, isDown: true }],
+  ['no disk on a running node', 'mount-not-at-boot', { ...withLine('/dev/a /data xfs rw'), ...inactive }],
+  ['no disk, but mounted', 'mount-not-at-boot', { ...withLine('/dev/a /data xfs rw'), isDown: true }],
+  [
+    'noauto for a share, without a reload',
+    'mount-not-at-boot',
+    { ...noauto, enabled: ['remote-fs.target'], ...unit({ requiredBy: ['remote-fs.target'] }) },
+  ],
+  [
+    'noauto, and mounted by systemd',
+    'mount-not-at-boot',
+    { ...noauto, ...mountScript, ...unit({ inactiveExitAt: 4, activeEnterAt: 5 }) },
+  ],
+  ['a unit in /etc beside the line', 'unit-not-at-boot', fromFile('/etc/systemd/system/data.mount', '', usualLine)],
+  ['a unit in /lib beside the line', 'returns', fromFile('/lib/systemd/system/data.mount', '', usualLine)],
+  ['another generator', 'unit-not-at-boot', fromFile(generated, '', {})],
+  [
+    'a line that is gone',
+    'mount-not-at-boot',
+    fromFile(generated, 'systemd-fstab-generator', { lastBoot: 'met', ...withLine('', { type: 'zfs' }) }),
+  ],
+])('the outlook of %s: %s', async (_, answer, setup) => {
+  const outlook = await askNode({ ...usual, ...setup }, node => mountOutlook({ mount: '/data', writable: true }, node));
+  expect(outlook.is === 'lost' ? outlook.code : outlook.is).toBe(answer);
+});
+
+it.each([
+  ...['/', '/usr', '/proc', '/sys/a', '/dev/shm', '/run', '/run/lock'].map(path => [path, 'returns']),
+  ...['/usr/local', '/run/a', '/devel'].map(path => [path, 'unknown']),
+])('%s without a line: %s', async (mount, answer) => {
+  expect((await askNode({}, node => mountOutlook({ mount }, node))).is).toBe(answer);
+});
+
+it.each(['/etc/fstab', '/etc/systemd/system/a'])('a change of %s ends the proof of a mount by a script', async path => {
+  for (const base of [noauto, withLine('')])
+    expect(await answerOf({ ...usual, ...base, ...mountScript, lastBoot: 'met', changed: [path] })).toBe('unknown');
 });

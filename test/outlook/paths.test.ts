@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { answerOf, type Setup } from './support/running-node.ts';
+import { pathOutlook } from '../../src/outlook/paths.ts';
+import { answerOf, askNode, merged, type Setup } from './support/running-node.ts';
 
 const usual: Setup = {};
 const table = ['1 0 8:1 / / rw - ext4 /dev/sda rw', '2 1 0:2 / /run rw - tmpfs tmpfs rw'].join('\n');
@@ -7,6 +8,12 @@ const table = ['1 0 8:1 / / rw - ext4 /dev/sda rw', '2 1 0:2 / /run rw - tmpfs t
 function at(path: string, tmpfiles = ''): Setup {
   const commands = { 'systemd-tmpfiles --cat-config': { stdout: tmpfiles } };
   return { it: `path: ${path}`, files: { '/proc/1/mountinfo': table, [path]: '' }, commands };
+}
+
+function under(folder: string, type: string): Setup {
+  return merged(at(`${folder}/ready`), {
+    files: { '/proc/1/mountinfo': `3 1 0:3 / ${folder} rw - ${type} a rw\n${table}` },
+  });
 }
 
 it.each<[string, string, Setup]>([
@@ -36,6 +43,45 @@ it.each<[string, string, Setup]>([
   ['in /sys', 'unknown', at('/sys/module/drbd')],
   ['gone', 'unmet-now', { it: 'path: /srv/ready' }],
   ['there although it must be absent', 'unknown', { ...at('/srv/lock'), it: 'path: /srv/lock, absent: true' }],
+  ['in /run, from an older line', 'starts', at('/run/ready', ' d "/var/run/ready/"')],
+  ['in /run, which tmpfiles names itself', 'made-by-hand', at('/run/ready', 'd /run')],
+  ['in /tmp, while another folder is emptied', 'starts', at('/tmp/ready', 'D /run/a')],
+  ['beside /run', 'starts', at('/runner')],
+  ['/run itself', 'starts', at('/run')],
+  ['in /proc', 'unknown', at('/proc/drbd')],
+  ['a loop device', 'made-by-hand', at('/dev/loop0')],
+  ['in a ramfs', 'made-by-hand', under('/srv', 'ramfs')],
+  ['on a disk in /run that no boot mounts', 'mount-not-at-boot', under('/run/a', 'xfs')],
 ])('%s: %s', async (_, answer, setup) => {
   expect(await answerOf({ ...usual, ...setup })).toBe(answer);
+});
+
+it.each('f F d D v q Q p L c b C'.split(' '))('tmpfiles makes a path with %s', async type => {
+  expect(await answerOf(at('/run/ready', `${type} /run/ready`))).toBe('starts');
+});
+
+it.each([
+  ['/sys/a', '/etc/modules'],
+  ['/sys/a', '/etc/modules-load.d/a'],
+  ['/run/a', '/etc/tmpfiles.d/a'],
+])('%s depends on %s', async (path, setting) => {
+  expect(await answerOf({ ...at(path), lastBoot: 'met', changed: [setting] })).toBe('unknown');
+});
+
+it('a unit does not make the path that it needs', async () => {
+  const setup = { ...at('/run/db/env'), enabled: ['db.service'] };
+  expect((await askNode(setup, node => pathOutlook('/run/db/env', node, 'db.service'))).is).toBe('lost');
+});
+
+it.each([
+  [980, 'unknown'],
+  [979, 'made-by-hand'],
+])('a file from %d ms, beside a service that starts at 1s: %s', async (time, answer) => {
+  const now = await askNode({}, ({ ports }) => Promise.resolve(ports.clock.now()));
+  const commands = { 'systemctl show': { stdout: 'Id=a.service\nInactiveExitTimestampMonotonic=1000000' } };
+  expect(
+    await answerOf(
+      merged(at('/run/ready'), { enabled: ['a.service'], commands, changeTimes: { '/run/ready': time - now } }),
+    ),
+  ).toBe(answer);
 });

@@ -1,5 +1,6 @@
 /** Finds lines of /etc/fstab that stop the whole boot, whether the prerequisites file names them or not. */
 import { deviceOf, fstabPath, isAutomount, isNoauto, type Mount } from '../../cluster/fstab.ts';
+import type { Prerequisite } from '../../config/config.ts';
 import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
 import { deviceOutlook, isOnIscsi } from '../../outlook/devices.ts';
 import { fstabOf, ofEveryBoot } from '../../outlook/mounts.ts';
@@ -17,20 +18,18 @@ import { providerOf } from './shared-storage.ts';
 const ofNetwork = /^(fuse\.)?(gfs2?|ocfs2|lustre|nfs4?|cifs|smb3|ceph|glusterfs|sshfs|davfs)$/;
 
 export async function checkFstab(node: BootNode): Promise<Outcome> {
-  const vital = vitalPrerequisites(node.config);
-  const awaited = prerequisiteUnits(node.config).filter(
-    ({ alternative, prerequisite }) => !alternative && vital.includes(prerequisite),
-  );
-  const checking = (await fstabOf(node)).map(line =>
-    checkLine(line, awaited.find(({ unit }) => unit === line.unit)?.prerequisite.name, node),
-  );
+  const units = prerequisiteUnits(node.config).filter(({ alternative }) => !alternative);
+  const checking = (await fstabOf(node)).map(line => {
+    const waiting = units.filter(({ unit }) => unit === line.unit).map(({ prerequisite }) => prerequisite);
+    return checkLine(line, waiting, node);
+  });
   return combine(await Promise.all(checking));
 }
 
-async function checkLine(line: Mount, prerequisite: string | undefined, node: BootNode): Promise<Outcome> {
+async function checkLine(line: Mount, waiting: readonly Prerequisite[], node: BootNode): Promise<Outcome> {
   const mounts = `${fstabPath} mounts ${line.path} from ${line.source}`;
   const stopsBoot = isVital(line) || (await isOptionIgnored(line, node));
-  if (!stopsBoot && prerequisite === undefined) return notApplicable;
+  if (!stopsBoot && waiting.length === 0) return notApplicable;
 
   const ofDevice = stopsBoot ? await faultOfDevice(line, node) : undefined;
   const fault = ofDevice ?? (await faultOfOptions(line, node));
@@ -39,12 +38,15 @@ async function checkLine(line: Mount, prerequisite: string | undefined, node: Bo
   // A node whose cluster is down may be an image without its storage.
   if (!node.isClusterUp) return cannotKnow(`${mounts}, ${fault.words}`);
 
-  if (prerequisite !== undefined && !stopsBoot) {
-    const message = `${prerequisite}: ${mounts}, ${fault.words}`;
-    return failed(alarm('mount-not-at-boot', message, fault.remedy, waitsForPrerequisite(prerequisite)));
+  if (stopsBoot) {
+    const message = `the boot would end in emergency mode, because ${mounts}, ${fault.words}`;
+    return failed(alarm('mount-not-at-boot', message, fault.remedy));
   }
-  const message = `the boot would end in emergency mode, because ${mounts}, ${fault.words}`;
-  return failed(alarm('mount-not-at-boot', message, fault.remedy));
+  const name = vitalPrerequisites(node.config).find(entry => waiting.includes(entry))?.name;
+  if (name === undefined) return cannotKnow(`${mounts}, ${fault.words}`);
+  return failed(
+    alarm('mount-not-at-boot', `${name}: ${mounts}, ${fault.words}`, fault.remedy, waitsForPrerequisite(name)),
+  );
 }
 
 const otherTarget = /^x-systemd\.(wanted|required)-by=/;

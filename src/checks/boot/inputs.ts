@@ -9,7 +9,14 @@ import { logFilesOf } from '../../kinds/corosync-quiet.ts';
 import { filesBelow } from '../../outlook/changes.ts';
 import { uncheckedNetwork } from '../../outlook/network/unchecked.ts';
 import { collect, type NodeFacts } from '../node-facts.ts';
-import { environmentFilesOf, isPlainPath, neededUnits, startCommandsOf, type NeededUnit } from './needed-units.ts';
+import {
+  environmentFilesOf,
+  isPlainPath,
+  neededUnits,
+  readUnit,
+  startCommandsOf,
+  type NeededUnit,
+} from './needed-units.ts';
 import type { Area } from './start-note.ts';
 import {
   uncheckedEnvironment,
@@ -89,6 +96,7 @@ export async function inputsOf(node: NodeFacts): Promise<Input[]> {
   return [
     ...(await inputsOfCorosync(node)),
     ...(await neededUnits(node)).flatMap(inputsOfUnit),
+    ...(await optionalServices(node)).flatMap(inputsOfUnit),
     ...ofDaemons,
     ...ofLogs,
     ...ofBoot,
@@ -121,8 +129,17 @@ export async function keyInput({ files }: NodeFacts): Promise<Input> {
   return { path: totem?.values.get('keyfile') ?? usualKey, reader: corosync, unchecked: String, isCompared: true };
 }
 
+type SavedUnit = Pick<NeededUnit, 'name' | 'paths' | 'sections'>;
+
+async function optionalServices(node: NodeFacts): Promise<SavedUnit[]> {
+  const needed = (await neededUnits(node)).map(({ name }) => name);
+  const awaited = [...awaitedUnits(node.config, { beforeCorosync: true })];
+  const names = awaited.filter(name => name.endsWith('.service') && !needed.includes(name));
+  return Promise.all(names.map(async name => ({ name, ...(await readUnit(name, node)) })));
+}
+
 /** The units and programs of packages are left to the checks, so that a routine upgrade causes no doubt. */
-function inputsOfUnit(unit: NeededUnit): Input[] {
+function inputsOfUnit(unit: SavedUnit): Input[] {
   const isOfSite = (path: string) => isPlainPath(path) && /^\/(etc|opt|root|home|usr\/local)\//.test(path);
   const programs = startCommandsOf(unit).map(([program = '']) => program);
   const inputs = (paths: readonly string[], unchecked: Input['unchecked']) =>

@@ -1,7 +1,14 @@
 import { expect, it } from 'vitest';
+import {
+  checkCibAccess,
+  checkCorosyncOptions,
+  checkLibraries,
+  checkStartState,
+} from '../../../src/checks/boot/daemons.ts';
+import { usualConf } from '../../../src/cluster/corosync-conf.ts';
 import { cibPath } from '../../../src/cluster/cib.ts';
 import { cib } from '../support/cib.ts';
-import { answerOf, merged, type Setup } from '../../outlook/support/running-node.ts';
+import { answerOf, merged, wordsOf, type Setup } from '../../outlook/support/running-node.ts';
 
 const usual: Setup = {
   files: {
@@ -31,4 +38,92 @@ it.each<[string, string, Setup]>([
   ],
 ])('%s: %s', async (_, answer, setup) => {
   expect(await answerOf(merged(usual, setup))).toBe(answer);
+});
+
+it.each([
+  ['-f', /^passed/],
+  ['-t', /^failed.*exit at once/],
+  ['-v', /^failed.*exit at once/],
+  ['-c /a', /^cannot-know.*-c \/a: bad/],
+])('the option %s of corosync gives %s', async (option, words) => {
+  const setup = {
+    files: { '/etc/default/corosync': `COROSYNC_OPTIONS="${option}"` },
+    commands: { '/usr/sbin/corosync -t': { exitCode: 8, stderr: 'bad' } },
+  };
+  expect(await wordsOf(merged(usual, setup), checkCorosyncOptions)).toMatch(words);
+});
+
+it.each([
+  [{ stderr: "version `A_1' not found" }, /^failed.*A_1/],
+  [{ stdout: 'undefined symbol: qb_log' }, /^failed.*qb_log/],
+  [{ stdout: 'error while loading shared libraries: file too short' }, /^failed.*too short/],
+  [{ exitCode: 1, stdout: '/a:\n\tlibc.so (0x1)\n/b:\n/c:\n\tlibc.so (0x1)' }, /^cannot-know: ldd cannot read \/b,/],
+  [{ exitCode: 1 }, /^cannot-know/],
+])('the answer %j of ldd gives %s, except for a script', async (answer, words) => {
+  const setup = merged(usual, { commands: { 'ldd -r /usr/sbin/corosync': answer } });
+  expect(await wordsOf(setup, checkLibraries)).toMatch(words);
+  expect(await wordsOf(merged(setup, { files: { '/usr/sbin/corosync': '#!/bin/sh' } }), checkLibraries)).toBe('passed');
+});
+
+it.each([
+  ['/usr/sbin/pacemakerd', /^cannot-know/],
+  ['/usr/sbin/sbd', /^cannot-know/],
+  ['/opt/usr/sbin/sbd', /^passed/],
+])('a damaged %s gives %s', async (program, words) => {
+  const files = { '/lib/systemd/system/pacemaker.service': `[Service]\nExecStart=${program}` };
+  expect(await wordsOf({ files, commands: { ldd: { exitCode: 1 } } }, checkLibraries)).toMatch(words);
+});
+
+const helpers = ['based', 'fenced', 'execd', 'attrd', 'schedulerd', 'controld'].map(
+  name => `/usr/libexec/pacemaker/pacemaker-${name}`,
+);
+
+it.each(helpers)('%s must be executable, and load', async helper => {
+  const modes = Object.fromEntries(helpers.map(path => [path, 0o755]));
+  const setup = { changed: helpers, modes, commands: { [`…${helper}`]: { exitCode: 1 } } };
+  expect(await wordsOf(setup, checkLibraries)).toMatch(/^cannot-know/);
+  expect(await wordsOf({ ...setup, modes: { ...modes, [helper]: 0o644 } }, checkLibraries)).toContain(
+    `failed: pacemaker needs ${helper}`,
+  );
+});
+
+it.each([
+  ['', /^passed/],
+  ['secauth: on', /^failed.*libnss3.so not found/],
+  ['crypto_hash: sha256', /^failed/],
+  ['secauth: on\ntransport: udpu', /^passed/],
+  ['secauth: on\ncrypto_model: openssl', /^passed/],
+  ['knet_compression_model: lz9', /^cannot-know.*compress_lz9.so does not exist/],
+])('the modules of knet for %j give %s', async (totem, words) => {
+  const files = {
+    [usualConf]: `totem {\n${totem}\n}`,
+    '/lib/kronosnet/crypto_nss.so': '',
+    '/lib/kronosnet/crypto_openssl.so': '',
+  };
+  const commands = {
+    'ldd -r': { stdout: 'libknet.so.1 => /lib/libknet.so.1 (0x1)' },
+    'ldd /lib/kronosnet/crypto_nss.so': { stdout: 'libnss3.so => not found' },
+  };
+  expect(await wordsOf(merged(usual, { files, commands }), checkLibraries)).toMatch(words);
+});
+
+it.each([
+  ['hacluster root', 0o600, /^passed/],
+  ['hacluster root', 0o060, /^failed/],
+  ['root haclient', 0o060, /^passed/],
+  ['root root', 0o666, /^failed/],
+  ['', 0o600, /^cannot-know/],
+])('a CIB of %j with the mode %d gives %s', async (stdout, mode, words) => {
+  const setup = { commands: { [`stat --format=%U %G ${cibPath}`]: { stdout } }, modes: { [cibPath]: mode } };
+  expect(await wordsOf(merged(usual, setup), checkCibAccess)).toMatch(words);
+});
+
+it.each<[string, RegExp, Setup]>([
+  ['Standby', /^failed/, {}],
+  ['online', /^passed/, {}],
+  ['standby', /^passed/, { isDown: true }],
+])('the start state %s in a file overrides the unit, and gives %s', async (state, words, setup) => {
+  const unit = '/lib/systemd/system/pacemaker.service';
+  const files = { [unit]: `${standby[unit]}EnvironmentFile=/etc/a`, '/etc/a': `PCMK_node_start_state=${state}` };
+  expect(await wordsOf({ ...setup, files }, checkStartState)).toMatch(words);
 });

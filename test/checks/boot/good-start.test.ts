@@ -1,6 +1,10 @@
-import { expect, it } from 'vitest';
+import { hash } from 'node:crypto';
+import { describe, expect, it } from 'vitest';
+import { checkChanges, isOlderThanStart, noteGoodStart } from '../../../src/checks/boot/good-start.ts';
 import { goodStartPath } from '../../../src/checks/boot/start-note.ts';
-import { nextBootOf } from '../../outlook/support/running-node.ts';
+import type { FakeUnit } from '../support/fake-systemd.ts';
+import { askNode, merged, nextBootOf, up, wordsOf, type Setup } from '../../outlook/support/running-node.ts';
+import { cmap, key, ring } from './support/ring.ts';
 
 const dropIn = '/etc/systemd/system/corosync.service.d/site.conf';
 const before = '[Service]\nProtectSystem=full\n';
@@ -56,4 +60,133 @@ it.each([
 ])('names a new %s', async (path, text) => {
   const { unknown } = await nextBootOf({ it: 'mount: /data', files: { [path]: text }, changed: [path] });
   expect(unknown).toContain(`${path} has changed since the last good start`);
+});
+
+const rules = '/etc/iptables/rules';
+const alone: Setup = { commands: { 'corosync-cmapctl': { stdout: cmap.replaceAll(/.*members\.2.*/g, '') } } };
+
+function bootNumber(boot: string, start = boot): Setup {
+  const files = { '/proc/sys/kernel/random/boot_id': boot };
+  return merged(ring, { files, units: { 'corosync.service': { invocationId: start } }, lastBoot: 'met', notes: true });
+}
+
+describe('after a first good boot', () => {
+  const edited: Setup = { files: { [rules]: 'new' } };
+  const earlier = (isOver: boolean): Setup => {
+    const wait = { kind: 'prerequisite', name: 'a', detail: '', fromMs: 0, toMs: 60_000 } as const;
+    return { report: { durationMs: 0, earlier: { tookMs: 60_000, isOver, endedBy: '', waits: [wait] } } };
+  };
+  const noPeer = `cannot-know: no boot has proved ${rules}, because the last one saw no other node`;
+  const changed = `cannot-know: ${rules} has changed since the last good start`;
+  const newDisk = { [rules]: 'old', '/etc/fstab': '/dev/a /a xfs rw' };
+
+  async function afterBoots(...later: Setup[]): Promise<string> {
+    const written = new Map<string, string>();
+    let words = '';
+    for (const setup of [merged(bootNumber('1'), { files: { [rules]: 'old' } }), ...later])
+      words = await wordsOf({ ...setup, written }, checkChanges);
+    return words;
+  }
+
+  it.each<[string, Setup, string]>([
+    ['proves an edit', edited, 'passed'],
+    ['proves a removal', {}, 'passed'],
+    ['proves no edit without its peer', { ...edited, ...alone }, noPeer],
+    ['proves no removal without its peer', alone, noPeer],
+    ['keeps the earlier proof without its peer', { ...alone, files: { [rules]: 'old' } }, 'passed'],
+    ['proves fstab without its peer', { ...alone, files: newDisk }, 'passed'],
+    [
+      'does not prove a mount that it waited for',
+      { files: newDisk, it: 'mount: /a', waitedMs: 16_000 },
+      'proved /etc/fstab, because',
+    ],
+    [
+      'proves an edit from before its wait',
+      { ...edited, ...earlier(false), changeTimes: { [rules]: -60_000 } },
+      'passed',
+    ],
+    ['proves no edit during its wait', { ...edited, ...earlier(false), changeTimes: { [rules]: -59_999 } }, changed],
+    [
+      'proves no removal during its wait',
+      { ...earlier(false), files: { '/etc/iptables/a': '' }, changeTimes: { '/etc/iptables': -1 } },
+      changed,
+    ],
+    [
+      'proves a unit that has started after its edit',
+      { ...earlier(false), files: { [dropIn]: before }, changeTimes: { [dropIn]: -50_000 } },
+      'passed',
+    ],
+    ['proves nothing without a good start', { ...edited, notes: false }, 'did not end with a good start'],
+    ['proves nothing by a later run', { ...edited, ...earlier(true) }, 'did not end with a good start'],
+    ['proves nothing by a run by hand', { ...edited, report: { trigger: 'manual' } }, 'did not end with a good start'],
+  ])('the next boot %s', async (_, setup, words) => {
+    expect(await afterBoots(merged(bootNumber('2'), setup))).toContain(words);
+  });
+
+  it('a restart after the rescue does not make the boot a proof', async () => {
+    expect(
+      await afterBoots(merged(bootNumber('2'), { ...edited, ...alone }), merged(bootNumber('2', '3'), edited)),
+    ).toBe(noPeer);
+  });
+});
+
+it.each<[string, Setup, string]>([
+  ['with its peer', ring, 'passed'],
+  ['as the only node', {}, 'passed'],
+  ['alone', merged(ring, alone), key],
+  ['no more', { units: { 'corosync.service': { activeState: 'inactive' } } }, key],
+])('a new key of a corosync that runs %s', async (_, setup, words) => {
+  expect(await wordsOf(merged(setup, { files: { [key]: 'new' }, changed: [key] }), checkChanges)).toContain(words);
+});
+
+it.each([
+  [0o644, 'passed'],
+  [0o500, '/var/lib/corosync has changed'],
+])('a state folder with the mode %d', async (mode, words) => {
+  const setup = { files: { '/var/lib/corosync/a': '' }, changeTimes: { '/var/lib/corosync': 1 }, written: new Map() };
+  expect(await wordsOf(setup, checkChanges)).toBe('passed');
+  await wordsOf({ ...setup, notes: true }, checkChanges);
+  expect(await wordsOf({ ...setup, notes: true, modes: { '/var/lib/corosync': mode } }, checkChanges)).toContain(words);
+});
+
+it.each<[string | undefined, FakeUnit, number]>([
+  [undefined, {}, 100],
+  ['corosync.service', { ...up, activeEnterAt: 50 }, 50],
+  ['corosync.service', { activeState: 'inactive', activeEnterAt: 50 }, 50],
+  ['a.service', { ...up, activeEnterAt: 50 }, 100],
+  ['a.service', { ...up, activeEnterAt: 200 }, 200],
+  ['a.service', { activeState: 'failed', activeEnterAt: 200 }, 100],
+])('%s with %j has read its files at %d', async (reader, unit, time) => {
+  const units = { 'multi-user.target': { activeEnterAt: 100 }, [reader ?? 'b.service']: unit };
+  const now = await askNode({}, ({ ports }) => Promise.resolve(ports.clock.now()));
+  const isRead = (at: number) =>
+    askNode({ units, files: { '/a': '' }, changeTimes: { '/a': at - now } }, node =>
+      isOlderThanStart({ path: '/a', ...(reader && { reader }) }, node),
+    );
+  expect([await isRead(time), await isRead(time + 1)]).toEqual([true, false]);
+});
+
+it('takes the digest that 0.4.0 has noted of a script', async () => {
+  const note = { schema: 'muster.good-start/1', start: '', bootId: '', states: { '/opt/a': hash('sha256', 'true') } };
+  const files = {
+    [dropIn]: '[Service]\nExecStartPre=/opt/a',
+    '/opt/a': '#!/bin/sh\n true',
+    [goodStartPath]: JSON.stringify(note),
+  };
+  expect(await wordsOf({ files, changed: ['/opt/a'] }, checkChanges)).toBe('passed');
+});
+
+it.each([
+  [false, [0o600]],
+  [true, []],
+])('writes only for root, unless the cluster is down (%s), and survives a full disk', async (isDown, expected) => {
+  const modes: unknown[] = [];
+  const write = (...args: unknown[]) => {
+    modes.push(args[2]);
+    return Promise.reject(new Error('full'));
+  };
+  await askNode({ isDown }, ({ config, ports }) =>
+    noteGoodStart(config, { ...ports, files: { ...ports.files, write } }),
+  );
+  expect(modes).toEqual(expected);
 });

@@ -1,98 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { bootNodeOf, seenBy } from '../../../src/checks/boot/boot-node.ts';
-import { createRejoinGuard } from '../../../src/engine/guard.ts';
-import { millisecondsOf } from '../../../src/lib/iso-time.ts';
-import type { RunningNode } from '../../../src/outlook/outlook.ts';
-import type { Report } from '../../../src/report/report.ts';
-import { createVirtualHost } from '../../harnesses/simulation/host.ts';
-import { createVirtualSystemd } from '../../harnesses/simulation/systemd.ts';
-import { answerOf, nextBootOf, type Setup } from '../../outlook/support/running-node.ts';
-import { goodBoot } from '../../report/support/runs.ts';
-import { reportOf } from '../../report/support/stream.ts';
-import { config as configOf, files } from '../support/node.ts';
-
-const template = reportOf(goodBoot());
-type Entry = Report['prerequisites'][number];
-
-/** Returns the node as the prerequisite `it` sees it. Every file on it has last changed at `changedAt`. */
-async function nodeOf(
-  prerequisites: string,
-  lastBootRun: () => Promise<Report | undefined>,
-  changedAt = 0,
-): Promise<RunningNode> {
-  const config = configOf(`prerequisites: { ${prerequisites} }`);
-  const host = createVirtualHost();
-  const systemd = createVirtualSystemd(host.clock);
-  const entry = { type: 'file', owner: 0, mode: 0o644, target: undefined, modifiedAt: changedAt, changedAt } as const;
-  const ports = { ...host, systemd, files: { ...files({}), entry: () => Promise.resolve(entry) } };
-  const { signal } = new AbortController();
-  const guard = createRejoinGuard({ ...ports, bootId: 'next', rejoin: config.rejoin });
-  const node = await host.clock.run(bootNodeOf({ config, ports, signal, isThorough: true, lastBootRun, guard }));
-  return seenBy(config.prerequisites[0]!, node);
-}
-
-describe('the last boot', () => {
-  const data = 'it: { path: /srv/data }';
-  function bootWith(changes: Partial<Entry>): Report {
-    const met: Entry = { ...template.prerequisites[0]!, text: 'path /srv/data', state: 'met', waitedMs: 100 };
-    return {
-      ...template,
-      prerequisites: [
-        { ...met, text: 'path /srv/other' },
-        { ...met, ...changes },
-      ],
-    };
-  }
-
-  function secondAttempt(missed: string, triedMs: number): Report {
-    return { ...bootWith({ name: 'it' }), attempt: { number: 2, triedMs, last: `late: ${missed}` } };
-  }
-
-  it.each<[string, string, Report | undefined]>([
-    ['left no report', 'never', undefined],
-    ['waited for something else under that name', 'never', bootWith({ text: 'path /srv/old' })],
-    ['skipped the prerequisite', 'missed', bootWith({ state: 'skipped' })],
-    ['waited two minutes for it', 'met', bootWith({ waitedMs: 120_000 })],
-    ['waited longer for it', 'late', bootWith({ waitedMs: 120_001 })],
-    ['waited ten minutes for it in an earlier run', 'late', secondAttempt('it', 600_000)],
-    ['waited half a minute for it in an earlier run', 'met', secondAttempt('it', 30_000)],
-    ['waited ten minutes for something else', 'met', secondAttempt('other', 600_000)],
-  ])('that %s counts as %s', async (_, fared, run) => {
-    expect(await (await nodeOf(data, () => Promise.resolve(run))).lastBoot([])).toBe(fared);
-  });
-
-  it.each([
-    [0, 'met'],
-    [1, 'changed'],
-  ])('with a file that changed %d ms after its start counts as %s', async (later, fared) => {
-    const node = await nodeOf(data, () => Promise.resolve(bootWith({})), millisecondsOf(template.startedAt) + later);
-    expect(await node.lastBoot(['/etc/fstab'])).toBe(fared);
-  });
-
-  it('is read once, however often it is asked for', async () => {
-    let reads = 0;
-    const node = await nodeOf(data, () => {
-      reads += 1;
-      return Promise.resolve(template);
-    });
-    await Promise.all([node.lastBoot([]), node.lastBoot([])]);
-    expect(reads).toBe(1);
-  });
-
-  it.each<[NonNullable<Setup['lastBoot']>, string]>([
-    ['late', 'it: the last boot waited minutes for it, so it may have come only after a repair'],
-    ['skipped', 'it: the last boot did not get it'],
-  ])('casts doubt on an enabled unit that was %s then', async (lastBoot, doubt) => {
-    const { unknown } = await nextBootOf({ it: 'unit: store', enabled: ['store.service'], lastBoot });
-    expect(unknown).toContain(doubt);
-  });
-});
-
-it('knows which units muster starts and to which targets it logs in', async () => {
-  const prerequisites = 'a: { unit: a, start: true }, b: { unit: b }, san: { iscsi: "iqn.2001-04.com.example:SAN" }';
-  const { startedByMuster, iscsiLogins } = await nodeOf(prerequisites, () => Promise.resolve(undefined));
-  expect([startedByMuster, iscsiLogins]).toEqual([new Set(['a.service']), new Set(['iqn.2001-04.com.example:san'])]);
-});
+import {
+  checkCommands,
+  checkCorosyncConfig,
+  checkOptionalPrerequisites,
+  checkPrerequisites,
+  ofPrerequisites,
+} from '../../../src/checks/boot/prerequisites.ts';
+import { answerOf, askNode, nextBootOf, up, wordsOf, type Setup } from '../../outlook/support/running-node.ts';
 
 it('does not call a prerequisite lost that is unmet while the cluster is down', async () => {
   expect(await answerOf({ it: 'path: /gone', isDown: true })).toBe('unknown');
@@ -100,4 +14,103 @@ it('does not call a prerequisite lost that is unmet while the cluster is down', 
 
 it('has no doubt about a command if an alternative is certain', async () => {
   expect(await answerOf({ it: 'any: [{ command: [probe] }, { path: / }]', isQuick: true })).toBe('starts');
+});
+
+const optional = (fields: string): Setup => ({ it: `${fields}, required: false, timeout: 5s` });
+const later = (fields: string): Setup => ({
+  file: `prerequisites: { it: { ${fields} } }\nservices: [corosync, pacemaker, { unit: a, requires: [it] }]`,
+});
+const checks = { checkPrerequisites, checkCommands, checkCorosyncConfig, checkOptionalPrerequisites };
+
+it.each<[Setup, string[]]>([
+  [{ it: 'path: /gone' }, ['checkPrerequisites']],
+  [{ it: 'command: [/probe]' }, ['checkCommands']],
+  [{ commands: { 'corosync -t': { exitCode: 8 } } }, ['checkCorosyncConfig']],
+  [optional('path: /gone'), ['checkOptionalPrerequisites']],
+  [later('path: /gone'), []],
+  [later('path: /gone, required: false, timeout: 5s'), []],
+])('%j concerns only %j', async (setup, names) => {
+  for (const [name, check] of Object.entries(checks))
+    expect((await wordsOf(setup, check)) !== 'passed', name).toBe(names.includes(name));
+});
+
+it.each([
+  ['unit: a', 120_000, 'starts'],
+  ['unit: a', 120_001, 'unknown'],
+  ['command: [probe]', 15_000, 'starts'],
+  ['command: [probe]', 15_001, 'unknown'],
+])('%s after a wait of %d ms: %s', async (fields, waitedMs, answer) => {
+  expect(await answerOf({ it: fields, enabled: ['a.service'], lastBoot: 'met', waitedMs })).toBe(answer);
+});
+
+it.each([
+  [{ takes: 60_000 }, true, 'unfinished: no answer within 7s'],
+  [{ takes: 60_000 }, false, 'unfinished: systemd-tmpfiles gave no answer'],
+  [{ spawnError: 'ENOENT' }, false, 'cannot-know: systemd-tmpfiles is not installed'],
+])('a tool that answers %j raises no alarm', async (answer, isQuick, words) => {
+  expect(
+    await wordsOf({ it: 'path: /tmp/a', isQuick, commands: { 'systemd-tmpfiles': answer } }, checkPrerequisites),
+  ).toContain(words);
+});
+
+it('says who would wait', async () => {
+  const setup = { it: 'path: /gone', commands: { 'corosync -t': { exitCode: 8 } } };
+  expect((await askNode(setup, checkPrerequisites)).results).toMatchObject([
+    { prerequisite: 'it', nextBoot: { names: ['it'], waiter: 'muster' } },
+  ]);
+  expect((await askNode(setup, checkCorosyncConfig)).results).toMatchObject([{ nextBoot: { waiter: 'corosync' } }]);
+});
+
+it.each([
+  ['it', 'error', 'failed', { nextBoot: { is: 'waits', names: ['it'] } }],
+  ['it', 'warning', 'cannot-know', { nextBoot: { is: 'unknown' } }],
+  ['other', 'error', 'passed', {}],
+] as const)('a finding about %s with the severity %s ends as %s', async (prerequisite, severity, status, effect) => {
+  const check = ofPrerequisites(() => [{ code: 'circular', severity, message: '', remedy: '', prerequisite }]);
+  expect(await askNode({}, check)).toMatchObject({ status, results: [effect] });
+});
+
+describe('an optional prerequisite', () => {
+  it('that would be lost is named with its remedy, and raises no alarm', async () => {
+    expect(
+      await nextBootOf({ ...optional('unit: a'), units: { 'a.service': { ...up, unitFileState: 'disabled' } } }),
+    ).toMatchObject({
+      outcome: 'unknown',
+      summary: 'this node may start without it',
+      reasons: [],
+      unknown: [expect.stringMatching(/^it \(optional\): a.service is not enabled.*systemctl enable/)],
+    });
+  });
+
+  it.each<[string, string, Setup]>([
+    ['is enabled', 'starts', { ...optional('unit: a'), enabled: ['a.service'] }],
+    ['the last boot has missed', 'unknown', { ...optional('path: /'), lastBoot: 'skipped' }],
+    ['no boot has seen yet', 'starts', optional('command: [probe]')],
+    ['came late', 'unknown', { ...optional('command: [probe]'), lastBoot: 'late' }],
+    ['is a silent server', 'starts', { ...optional('tcp: "nas:22"'), silent: ['nas:22'], lastBoot: 'skipped' }],
+  ])('that %s: %s', async (_, answer, setup) => {
+    expect(await answerOf(setup)).toBe(answer);
+  });
+
+  it.each(['ping: nas', 'http: "http://nas/"', 'resolve: nas', 'peers: all'])('is not probed with %s', async fields => {
+    expect(await answerOf({ ...optional(fields), lastBoot: 'skipped' })).toBe('starts');
+  });
+
+  it('does not run its command', async () => {
+    expect((await nextBootOf(optional('command: [probe]'))).calls).not.toContain('probe');
+  });
+
+  it('that a unit attaches is lost with that unit, and not with a new one', async () => {
+    const setup: Setup = {
+      ...optional('device: /dev/loop0'),
+      files: { '/dev/loop0': '' },
+      enabled: ['a.service'],
+      lastBoot: 'met',
+      written: new Map(),
+      notes: true,
+    };
+    expect(await answerOf(setup)).toBe('starts');
+    expect(await answerOf({ ...setup, changed: ['/etc/systemd/system/b.service'] })).toBe('starts');
+    expect(await answerOf({ ...setup, enabled: [] })).toBe('unknown');
+  });
 });

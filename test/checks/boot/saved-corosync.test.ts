@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
+import { checkRingSettings } from '../../../src/checks/boot/saved-corosync.ts';
 import { usualConf } from '../../../src/cluster/corosync-conf.ts';
-import { cmap, conf, key, ring } from './support/ring.ts';
-import { answerOf, merged, type Setup } from '../../outlook/support/running-node.ts';
+import { afterReload, cmap, conf, key, ring } from './support/ring.ts';
+import { answerOf, merged, wordsOf, type Setup } from '../../outlook/support/running-node.ts';
 
 const edit = (old: string, text: string): Setup => ({
   files: { [usualConf]: conf.replace(old, text) },
@@ -41,7 +42,95 @@ it.each<[string, string, Setup]>([
   expect(await answerOf(merged(ring, setup))).toBe(answer);
 });
 
-const reloaded = { 'corosync-cmapctl': { stdout: `${cmap}config.totemconfig_reload_in_progress (u8) = 0\n` } };
+const reloaded = afterReload();
+const failure = 'config.reload_status (i32) = 7\n';
+const logged = {
+  [`journalctl --quiet --output=cat --since=@${(Number.MAX_SAFE_INTEGER / 1000).toFixed(3)} _SYSTEMD_UNIT=corosync.service`]:
+    { stdout: 'Config reload requested by node 1' },
+};
+const running = (stdout: string): Setup => ({ commands: { 'corosync-cmapctl': { stdout } } });
+const appended = (text: string): Setup => edit(conf, conf + text);
+const twoRings = running(cmap.replaceAll(/ip\(.*\)/g, '$& r(1) ip(10.0.0.1)'));
+const port = 'interface {\nmcastport: 5415\n}';
+const judged =
+  'version: 2\nconfig_version: 5\nkeyfile: /a\ncluster_uuid: a\ninterface {\nlinknumber: 0\nringnumber: 0\nmcastport: 5405\nknet_transport: udp\nknet_link_priority: 2\n}';
+
+it.each<[string, RegExp, Setup]>([
+  ['keys that are judged', /^passed/, inTotem(judged)],
+  ['other sections', /^passed/, appended('logging {\ndebug: on\n}\nuidgid {\nuid: 1\n}\nresources {\na: 1\n}')],
+  ['the shortest usual token', /^passed/, inTotem('token: 1000')],
+  ['the longest', /^passed/, inTotem('token: 30000')],
+  ['a shorter one', /in totem.token$/, inTotem('token: 999')],
+  ['a longer one', /in totem.token$/, inTotem('token: 30001')],
+  ['an MTU', /^cannot-know.*in totem.netmtu$/, inTotem('netmtu: 100')],
+  ['a key outside of its section', /in totem.netmtu$/, appended('totem.netmtu: 100')],
+  ['a priority', /in system.priority$/, appended('system {\npriority: high\n}')],
+  ['a watchdog', /in resources.watchdog_device$/, appended('resources {\nwatchdog_device: /a\n}')],
+  ['a removed key', /in totem.cluster_name$/, edit('cluster_name: lab', '')],
+  [
+    'keys that corosync adds',
+    /^passed/,
+    {
+      ...inTotem(''),
+      ...running(
+        `${cmap}totem.interface.0.bindnetaddr (str) = a\ntotem.interface.0.mcastaddr (str) = a\nquorum.cancel_wait_for_all (u8) = 0`,
+      ),
+    },
+  ],
+  ['a key that was set while it runs', /^passed/, running(`${cmap}totem.join (u32) = 60`)],
+  ['a new ring', /in nodelist$/, edit('nodeid: 1', 'nodeid: 1\nring1_addr: 10.0.0.1')],
+  ['a renamed node', /in nodelist$/, edit('name: n2', 'name: n3')],
+  ['two votes', /in nodelist$/, edit('nodeid: 1', 'nodeid: 1\nquorum_votes: 2')],
+  ['one vote', /^passed/, edit('nodeid: 1', 'nodeid: 1\nquorum_votes: 1')],
+  ['another id of the peer', /^failed.*nodeid 2, under which n2/, edit('nodeid: 2', 'nodeid: 3')],
+  ['another own address', /^failed.*for n1 the address 10.77.0.19/, edit('0.11', '0.19')],
+  ['a name of another family', /^passed/, { ...edit('10.77.0.12', 'peer'), resolvesTo: 'fd00::1' }],
+  [
+    'another cipher',
+    /^failed.*crypto_cipher aes128, but the cluster runs with aes256/,
+    inTotem('crypto_cipher: aes128'),
+  ],
+  ['new encryption', /^failed/, running(cmap.replace('= on', '= off'))],
+  [
+    'a new port of one ring of two',
+    /^cannot-know.*runs with 5406/,
+    { ...inTotem(port.replace('{', '{\nlinknumber: 1')), ...twoRings },
+  ],
+  ['an open brace', /^cannot-know.*cannot compare/, inTotem('interface {')],
+  ['no peer since the start', /^cannot-know.*no other node/, running('')],
+  ['a corosync that is down', /^passed/, { ...inTotem(port), isDown: true }],
+  ['a reloaded timer', /^passed/, { ...inTotem('join: 60'), commands: afterReload('totem.join (u32) = 60') }],
+  [
+    'a reloaded port',
+    /^failed.*5415, but the cluster runs with 5405/,
+    { ...inTotem(port), commands: afterReload('totem.interface.0.mcastport (u16) = 5415') },
+  ],
+  [
+    'that port undone',
+    /^passed/,
+    { ...inTotem(''), commands: afterReload('totem.interface.0.mcastport (u16) = 5415') },
+  ],
+  [
+    'a reloaded transport',
+    /^failed.*runs with udpu/,
+    { commands: { ...reloaded, 'corosync-cfgtool -s': { stdout: 'ID 1, transport udpu' } } },
+  ],
+  [
+    'a failed reload',
+    /^cannot-know.*has failed/,
+    { ...inTotem(''), commands: afterReload(`${failure}totem.secauth (str) = off`) },
+  ],
+  [
+    'a reload without a result',
+    /^cannot-know.*cannot see/,
+    {
+      ...inTotem(''),
+      commands: { ...reloaded, ...running(`${cmap}config.totemconfig_reload_in_progress (u8) = 0`).commands },
+    },
+  ],
+])('the comparison of %s gives %s', async (_, words, setup) => {
+  expect(await wordsOf(merged(ring, setup), checkRingSettings)).toMatch(words);
+});
 
 it.each<[string, string, Setup]>([
   ['is new', alone, {}],
@@ -49,9 +138,20 @@ it.each<[string, string, Setup]>([
   [
     'corosync has reloaded',
     'starts',
-    { commands: { ...reloaded, journalctl: { stdout: 'Config reload requested by node 1' } } },
+    { commands: { ...reloaded, ...logged, 'corosync -v': { stdout: "version '3.1.0'" } } },
   ],
   ['corosync 2 cannot reload', alone, { commands: { ...reloaded, 'corosync -v': { stdout: "version '2.4.6'" } } }],
+  ['a failed reload has not loaded', 'unknown', { commands: { ...afterReload(failure), ...logged } }],
+  ['has moved since the reload', 'unknown', { commands: { ...afterReload('totem.keyfile (str) = /old'), ...logged } }],
+  ['was noted for another start', 'unknown', { units: { 'corosync.service': { invocationId: 'next' } } }],
+  [
+    'is not in use',
+    'starts',
+    {
+      ...running(cmap.replace(/.*secauth.*/, '')),
+      files: { [key]: 'other', [usualConf]: conf.replace('secauth: on', '') },
+    },
+  ],
   ['is newer than a reload', 'unknown', { commands: reloaded }],
 ])('a key that %s: %s', async (_, answer, setup) => {
   const written = new Map<string, string>();

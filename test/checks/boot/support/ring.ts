@@ -24,3 +24,16 @@ export const ring: Setup = {
   files: { [usualConf]: conf, [key]: 'secret', [networkFile]: network, '/sys/class/net/eth0/device': '' },
   commands: { 'corosync-cmapctl': { stdout: cmap }, 'ip route get': { stdout: '10.77.0.12 dev eth0 src 10.77.0.11' } },
 };
+
+export const socketLine = (address: string, program = 'corosync'): string =>
+  `UNCONN 0      0      ${address} 0.0.0.0:* users:(("${program}",pid=7,fd=28))\n`;
+
+/** The answers after a good reload. `keys` are further lines of corosync-cmapctl, which override earlier ones. */
+export function afterReload(keys = ''): NonNullable<Setup['commands']> {
+  const reload = 'config.totemconfig_reload_in_progress (u8) = 0\nconfig.reload_status (i32) = 1\n';
+  return {
+    'corosync-cmapctl': { stdout: cmap + reload + keys },
+    'corosync-cfgtool -s': { stdout: 'Local node ID 1, transport knet\n' },
+    'ss --no-header --numeric --processes --all --udp': { stdout: socketLine('10.77.0.11:5405') },
+  };
+}
