@@ -99,7 +99,7 @@ async function isMountedByService(unit: UnitFacts, node: RunningNode): Promise<b
  * True if systemd itself mounted the file system. For a mount made by another program, the .mount unit becomes active
  * without spending any time in `activating`.
  */
-function isMountedBySystemd({ activeEnterAt, inactiveExitAt }: UnitFacts): boolean {
+export function isMountedBySystemd({ activeEnterAt, inactiveExitAt }: UnitFacts): boolean {
   return activeEnterAt > inactiveExitAt;
 }
 

@@ -7,11 +7,13 @@ import { hash } from 'node:crypto';
 import { dirname } from 'node:path';
 import { corosync, lastOfTheCluster } from '../../cluster/units.ts';
 import type { Config } from '../../config/config.ts';
+import { awaitedUnits } from '../../config/prerequisite-units.ts';
 import { logError, logErrorAndUse } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { joinNames, mostNamed } from '../../lib/text.ts';
 import { wallTimeOf } from '../../outlook/changes.ts';
 import { changeTimeOf } from '../../outlook/daily-cache.ts';
+import { isMountedBySystemd } from '../../outlook/mounts.ts';
 import type { Ports } from '../../ports.ts';
 import { bootOf, earlierOf } from '../../report/boot-so-far.ts';
 import type { Report } from '../../report/report.ts';
@@ -63,7 +65,14 @@ async function proofByRun(run: Report, node: Node): Promise<BootProof> {
   const waitBeganAt = boot.waits.length > 0 ? node.ports.clock.now() - boot.tookMs : undefined;
   const unproved = unprovedAreas(run);
   if (await hasSeenNoPeer(node).catch(logErrorAndUse(true))) unproved.network = 'saw no other node';
+  if (unproved.mounts !== undefined && (await hasSystemdMountedAll(node))) delete unproved.mounts;
   return { unproved, waitBeganAt, unitFiles: await listUnitFiles(node.files) };
+}
+
+/** A line of fstab works if systemd has mounted it, however late its disk or server came. */
+async function hasSystemdMountedAll(node: Node): Promise<boolean> {
+  const mounts = [...awaitedUnits(node.config)].filter(name => name.endsWith('.mount'));
+  return (await Promise.all(mounts.map(node.unit))).every(isMountedBySystemd);
 }
 
 const withoutGoodStart: BootProof = { unproved: nothingProved('did not end with a good start by muster') };
@@ -98,10 +107,21 @@ async function provedStates(boot: BootProof, node: Node): Promise<Note['states']
   for (const input of await inputsOf(node)) {
     const isRead = (await node.files.type(input.path)) === 'directory' || (await isProved(input, boot, node));
     const kept = input.isCompared ? undefined : earlier?.states[input.path];
-    const state = isRead ? await stateOf(input, node) : kept;
+    const state = isRead || (await isBaseline(input, earlier, node)) ? await stateOf(input, node) : kept;
     if (state) states[input.path] = state;
   }
   return states;
+}
+
+/** Packages bring files into these places, and sites seldom change them. */
+const stockFiles = /^\/etc\/(network\/if-|NetworkManager\/(dispatcher|NetworkManager)|systemd\/networkd|default\/)/;
+
+/** True for a file that needs no proof by this boot, although no earlier note has its state in today's form. */
+async function isBaseline(input: Input, earlier: Note | undefined, node: Node): Promise<boolean> {
+  const { path } = input;
+  if (areaOf(path) === undefined || earlier?.boot !== undefined || !(await isOlderThanStart(input, node))) return false;
+  if (earlier === undefined) return stockFiles.test(path);
+  return (await changeTimeOf(path, node.files)) < (await changeTimeOf(goodStartPath, node.files));
 }
 
 async function isProved(input: Input, boot: BootProof, node: Node): Promise<boolean> {

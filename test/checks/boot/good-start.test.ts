@@ -90,6 +90,16 @@ describe('after a first good boot', () => {
 
   it.each<[string, Setup, string]>([
     ['proves an edit', edited, 'passed'],
+    [
+      'proves a late mount by systemd',
+      {
+        files: newDisk,
+        it: 'mount: /a',
+        waitedMs: 16_000,
+        units: { 'a.mount': { inactiveExitAt: 1, activeEnterAt: 2 } },
+      },
+      'passed',
+    ],
     ['proves a removal', {}, 'passed'],
     ['proves no edit without its peer', { ...edited, ...alone }, noPeer],
     ['proves no removal without its peer', alone, noPeer],
@@ -189,4 +199,26 @@ it.each([
     noteGoodStart(config, { ...ports, files: { ...ports.files, write } }),
   );
   expect(modes).toEqual(expected);
+});
+
+const releasedNote = JSON.stringify({ schema: 'muster.good-start/1', start: '1', bootId: '1', states: {} });
+const upgraded = (noteTime: number): Setup => ({
+  files: { [goodStartPath]: releasedNote },
+  changeTimes: { [rules]: -90_000, [goodStartPath]: noteTime },
+});
+
+it.each<[string, boolean, Setup]>([
+  ['/etc/network/if-up.d/a', true, {}],
+  ['/etc/NetworkManager/dispatcher.d/a', true, {}],
+  ['/etc/NetworkManager/NetworkManager.conf', true, {}],
+  ['/etc/systemd/networkd.conf', true, {}],
+  ['/etc/default/networking', true, {}],
+  ['/etc/default/networking', false, { changed: ['/etc/default/networking'] }],
+  [rules, false, {}],
+  [rules, true, upgraded(-89_999)],
+  [rules, false, upgraded(-90_000)],
+])('a first boot without peers notes %s: %s', async (path, isNoted, setup) => {
+  const written = new Map<string, string>();
+  await wordsOf(merged(merged(bootNumber('2'), setup), { ...alone, files: { [path]: 'odd' }, written }), checkChanges);
+  expect(written.get(goodStartPath)?.includes(path)).toBe(isNoted);
 });

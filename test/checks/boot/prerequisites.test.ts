@@ -83,17 +83,17 @@ describe('an optional prerequisite', () => {
   });
 
   it.each<[string, string, Setup]>([
-    ['is enabled', 'starts', { ...optional('unit: a'), enabled: ['a.service'] }],
-    ['the last boot has missed', 'unknown', { ...optional('path: /'), lastBoot: 'skipped' }],
-    ['no boot has seen yet', 'starts', optional('command: [probe]')],
-    ['came late', 'unknown', { ...optional('command: [probe]'), lastBoot: 'late' }],
-    ['is a silent server', 'starts', { ...optional('tcp: "nas:22"'), silent: ['nas:22'], lastBoot: 'skipped' }],
+    ['is enabled', 'passed', { ...optional('unit: a'), enabled: ['a.service'] }],
+    ['the last boot has missed', 'cannot-know', { ...optional('path: /'), lastBoot: 'skipped' }],
+    ['no boot has seen yet', 'passed', optional('command: [probe]')],
+    ['came late', 'cannot-know', { ...optional('command: [probe]'), lastBoot: 'late' }],
+    ['is a silent server', 'passed', { ...optional('tcp: "nas:22"'), silent: ['nas:22'], lastBoot: 'skipped' }],
   ])('that %s: %s', async (_, answer, setup) => {
-    expect(await answerOf(setup)).toBe(answer);
+    expect((await askNode(setup, checkOptionalPrerequisites)).status).toBe(answer);
   });
 
   it.each(['ping: nas', 'http: "http://nas/"', 'resolve: nas', 'peers: all'])('is not probed with %s', async fields => {
-    expect(await answerOf({ ...optional(fields), lastBoot: 'skipped' })).toBe('starts');
+    expect(await wordsOf({ ...optional(fields), lastBoot: 'skipped' }, checkOptionalPrerequisites)).toBe('passed');
   });
 
   it('does not run its command', async () => {
