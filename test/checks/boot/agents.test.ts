@@ -1,59 +1,110 @@
 import { expect, it } from 'vitest';
-import { cibPath } from '../../../src/cluster/cib.ts';
+import { inSandbox } from '../../../src/checks/boot/agent-sandbox.ts';
+import { nextBootOf, type Setup } from '../../outlook/support/running-node.ts';
+import { bans } from '../cluster/resources/support/cluster.ts';
 import { primitive } from '../support/cib.ts';
-import { avoids, order } from '../../support/cib-configuration.ts';
-import { bans, cibOf, crmMonOf, runs, stopped, type Cluster } from '../cluster/resources/support/cluster.ts';
-import { answerOf, type Setup } from '../../outlook/support/running-node.ts';
+import {
+  app,
+  appAgent,
+  avoiding,
+  file,
+  inStandby,
+  programs,
+  runningOn,
+  site,
+  together,
+  validates,
+  verdictOn,
+  type Row,
+} from './support/resource-site.ts';
 
-const agent = '/usr/lib/ocf/resource.d/lab/Service';
-const resources =
-  primitive('fs', 'ocf:heartbeat:Filesystem', { directory: '/srv' }) + primitive('app', 'ocf:lab:Service');
+const hangs = validates({ takes: Infinity });
+const many = (count: number, agentOf: (index: number) => string, parameter = '/bin/'): Setup =>
+  site(
+    Array.from({ length: count }, (_, index) =>
+      primitive(`app${index}`, agentOf(index), { path: parameter + String(index) }),
+    ).join(''),
+  );
+const validations = async (...setups: Setup[]) =>
+  (await nextBootOf(together(...setups))).calls.filter(call => call.includes('--validate'));
 
-function says(exitCode: number, reason: string, more: Partial<Cluster> = {}): Setup {
-  const cluster = { resources, shown: runs('app', 'n2'), ...more };
-  return {
-    files: { [cibPath]: cibOf(cluster), [agent]: '' },
-    modes: { [agent]: 0o755 },
-    commands: {
-      crm_mon: { stdout: crmMonOf(cluster) },
-      cibadmin: { stdout: cibOf(cluster) },
-      crm_node: { stdout: 'n1' },
-      '…crm_resource': { exitCode, stdout: `ocf-exit-reason:${reason}` },
-    },
-  };
-}
-const afterStorage = { constraints: order('fs', 'app') };
-const missing = 'resource-not-installed';
+it.each<Row>([
+  ['is content', 'starts'],
+  ['is not executable', 'resource-not-installed', { modes: { [appAgent]: 0o644 } }],
+  ['takes 17s', 'starts', validates({ takes: 17_000 })],
+  ['takes 19s', 'unknown', validates({ takes: 19_000 })],
+  ['is banned here', 'unknown', site(app, { besides: bans(['cli-ban-app-on-n1', 'app', 'n1']) })],
+  ['is banned on the peer', 'starts', site(app, { besides: bans(['cli-ban-app-on-n2', 'app', 'n2']) })],
+  ['avoids this node', 'starts', site(app, avoiding('app', 'n1'))],
+])('an agent that %s: %s', async (_, verdict, ...setups) => {
+  expect(await verdictOn(site(app), ...setups)).toBe(verdict);
+});
 
-it.each<[string, string, Setup]>([
-  ['is content', 'starts', says(0, '')],
-  ['lacks its software', missing, says(5, 'server not found')],
-  ['is not executable', missing, { ...says(4, ''), modes: {} }],
-  ['may not write', 'starts', says(5, 'cannot create a folder')],
-  [
-    'lacks its software after an address',
-    missing,
-    says(5, 'not found', {
-      resources: resources + primitive('vip', 'ocf:heartbeat:IPaddr2'),
-      constraints: order('vip', 'app'),
-    }),
-  ],
-  [
-    'lacks a program behind a link to a file system',
-    'starts',
-    { ...says(5, "couldn't find command: /opt/app/run"), symlinks: { '/opt/app': '../srv/app' } },
-  ],
-  ['is content, but banned', 'unknown', says(0, '', { besides: bans(['cli-ban-app-on-n1', 'app', 'n1']) })],
-  ['has another complaint', 'starts', says(1, 'no data')],
-  ['lacks a file after a file system', 'starts', says(5, 'configuration not found', afterStorage)],
-  ['lacks a program after a file system', missing, says(5, "couldn't find command: nginx", afterStorage)],
-  ['lacks a program on that file system', 'starts', says(5, "couldn't find command: /srv/bin/app")],
-  ['lacks software for a stopped resource', 'starts', says(5, 'not found', { shown: stopped('app') })],
-  [
-    'lacks software on a node that it avoids',
-    'starts',
-    says(5, 'not found', { constraints: avoids('app', 'n1'), besides: bans(['app-avoids-n1', 'app', 'n1']) }),
-  ],
-])('an agent that %s: %s', async (_, answer, setup) => {
-  expect(await answerOf(setup)).toBe(answer);
+it.each([
+  [{ takes: Infinity }, 'the agent of app (ocf:lab:Service) has not answered in time'],
+  [{ exitCode: undefined, signal: 'SIGKILL' }, 'not checked: the software of app (its agent was cut short)'],
+  [{ exitCode: undefined, spawnError: 'ENOENT' }, 'muster cannot ask the agent of app without unshare'],
+  [{ exitCode: 1, stderr: 'unshare: refused' }, 'muster cannot isolate the agent of app: unshare: refused'],
+  [{ exitCode: 1, stderr: 'setpriv: refused' }, 'muster cannot isolate the agent of app: setpriv: refused'],
+  [{ exitCode: 125, stderr: 'mount: refused' }, 'muster cannot isolate the agent of app: mount: refused'],
+])('does not take %o for sound', async (answer, doubt) => {
+  expect((await nextBootOf(together(site(app), validates(answer)))).unknown).toEqual([doubt]);
+});
+
+it('asks for the checks of this node, in the sandbox', async () => {
+  const command =
+    'OCF_CHECK_LEVEL=10 CIB_file=/var/lib/pacemaker/cib/cib.xml crm_resource --validate --resource app -V';
+  expect(await validations(site(app))).toEqual([inSandbox([command]).join(' ')]);
+});
+
+it.each(['systemd:app', 'ocf:pacemaker:remote', 'lsb:app', 'stonith:app'])('does not run %s', async agent => {
+  expect(await validations(site(primitive('app', agent)), programs('/etc/init.d/app', '/usr/sbin/app'))).toEqual([]);
+});
+
+it('finds a missing agent beside one that hangs', async () => {
+  expect(await verdictOn(site(app + primitive('old', 'lsb:old')), hangs)).toBe('resource-not-installed');
+});
+
+it('blames only the agents that have had their whole time', async () => {
+  const { unknown } = await nextBootOf(
+    together(
+      many(9, index => `ocf:lab:A${index}`),
+      hangs,
+    ),
+  );
+  const counts = ['in time', 'cut short', 'no time'].map(
+    words => unknown.filter(doubt => doubt.includes(words)).length,
+  );
+  expect(counts).toEqual([4, 4, 1]);
+});
+
+it.each([
+  [5, 'word', 1, 'starts'],
+  [4, '/bin/', 4, 'starts'],
+  [5, '/bin/', 4, 'limit'],
+])('of %i resources that differ in a %s, it validates %i', async (count, parameter, asked, verdict) => {
+  const setup = many(count, () => 'ocf:lab:Service', parameter);
+  expect([(await validations(setup)).length, await verdictOn(setup)]).toEqual([asked, verdict]);
+});
+
+const configured = primitive('app', 'ocf:lab:Service', { settings: '/etc/app' });
+
+it.each<[string, number, Setup]>([
+  ['another resource', 0, site(configured + primitive('other', 'systemd:other'))],
+  ['a new parameter', 1, site(configured.replace('/etc/app', '/etc/new'))],
+  ['a new agent', 1, { changed: [appAgent] }],
+  ['a new program', 1, { changed: ['/usr/bin'] }],
+  ['a file that has come', 1, file('/etc/app')],
+  ['a takeover', 1, site(configured, { shown: runningOn('n1', 'app') })],
+  ['a standby', 1, site(configured, inStandby)],
+])('after %s, monitoring runs the agent %i times', async (_, count, change) => {
+  const monitored = together(site(configured), { isQuick: true, written: new Map() });
+  await nextBootOf(monitored);
+  expect(await validations(monitored, { it: 'path: /etc' }, change)).toHaveLength(count);
+});
+
+it('ends an alarm as soon as the agent is content', async () => {
+  const monitored = together(site(app), { isQuick: true, written: new Map() });
+  expect(await verdictOn(monitored, validates({ exitCode: 5, stderr: 'no /opt/app' }))).toBe('resource-not-installed');
+  expect(await verdictOn(monitored)).toBe('starts');
 });
