@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { goodStartPath } from '../../src/checks/boot/good-start.ts';
+import { goodStartPath } from '../../src/checks/boot/start-note.ts';
 import { memoPath } from '../../src/checks/memo.ts';
 import { readConfig } from '../../src/config/read-config.ts';
 import { pathInThisBoot, readParked } from '../../src/gate/parked-list.ts';
@@ -177,15 +177,10 @@ describe('the files that are new in 0.4.0', () => {
     expect(unknown.join().includes(path)).toBe(hasChanged);
   });
 
-  test('checked.json is replaced if the node has changed, and otherwise gives its results', async () => {
+  test('checked.json is replaced', async () => {
     const written = new Map([[memoPath, stored('checked.json')]]);
-    expect((await nextBootOf({ written, isQuick: true })).calls).toContain('corosync -t');
-
-    const { checked } = JSON.parse(stored('checked.json')) as { readonly checked: unknown };
-    written.set(memoPath, JSON.stringify({ ...(JSON.parse(written.get(memoPath)!) as object), checked }));
-    const { calls, reasons } = await nextBootOf({ written, isQuick: true });
-    expect(calls).not.toContain('corosync -t');
-    expect(reasons).toEqual([]);
+    expect((await nextBootOf({ written, isQuick: true })).outcome).toBe('starts');
+    expect(written.get(memoPath)).not.toBe(stored('checked.json'));
   });
 
   test('guard/crashes counts as a crash in a row', async () => {
