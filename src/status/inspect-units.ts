@@ -61,10 +61,7 @@ export async function inspectUnits(config: Config | undefined, inspection: Inspe
     failures = [],
     ...resources
   } = await examineRunningNode({ units: answering, view, node, quotesLogs: true }, ports, signal);
-  // The checks leave out a daemon that does not answer, so they have cleared nothing then.
-  const isAnySilent = checks.some(isSilentDaemon);
-  const standing =
-    caller.isPrivileged && !isUser && !isAnySilent ? await standingObstacles('cluster', byCheck, ports.files) : [];
+  const standing = mayUpdateAlarms(checks, inspection) ? await standingObstacles('cluster', byCheck, ports.files) : [];
 
   return {
     ...resources,
@@ -93,6 +90,11 @@ async function installedDaemons({ files }: Pick<Ports, 'files'>): Promise<string
 function mayBeAsked({ daemon, cluster }: DaemonCheck): boolean {
   if (cluster) return true;
   return daemon.ready ?? (daemon.active === 'active' && !daemon.detail);
+}
+
+/** The checks leave out a daemon that does not answer, so they have cleared nothing then. */
+function mayUpdateAlarms(checks: readonly DaemonCheck[], { caller }: Inspection): boolean {
+  return caller.isPrivileged && caller.bus === 'system' && !checks.some(isSilentDaemon);
 }
 
 function isSilentDaemon(check: DaemonCheck): boolean {

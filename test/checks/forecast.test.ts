@@ -126,7 +126,18 @@ describe('corosync.conf', () => {
       'corosync-refuses',
       { ...refused, isQuick: true, changed: [usualConf] },
     ],
-    ['with one ring of two', 'starts', { ...rings('10.78.0.11', '10.77.0.11'), commands: { 'corosync-cmapctl': { stdout: 'runtime.members.1.status (str) = joined\nruntime.members.2.status (str) = left' } } }],
+    [
+      'with one ring of two',
+      'starts',
+      {
+        ...rings('10.78.0.11', '10.77.0.11'),
+        commands: {
+          'corosync-cmapctl': {
+            stdout: 'runtime.members.1.status (str) = joined\nruntime.members.2.status (str) = left',
+          },
+        },
+      },
+    ],
     ['with a ring address that is nowhere', 'unmet-now', rings('10.77.0.57')],
     ['changed, with a ring address of unknown origin', 'unknown', { ...rings('10.77.0.11'), changed: [usualConf] }],
     [

@@ -55,20 +55,20 @@ it.each<[string, () => unknown]>([
 });
 
 it.each([
-  [['read'], '/etc/a', 'file', 'file', true],
-  [['entry'], '/etc/a', 'directory', 'directory', true],
-  [['list'], '/etc/a', 'directory', 'directory', true],
-  [['type'], '/etc/a', 'file', 'file', true],
-  [['type'], '/srv/a', 'directory', 'directory', false],
-  [['type'], '/srv/a', 'directory', 'file', true],
-  [['type', 'list'], '/srv/a', 'directory', 'directory', true],
-  [['list', 'type'], '/srv/a', 'directory', 'directory', true],
-  [[], '/etc/a', 'file', 'file', false],
-  [['read'], '/proc/a', 'file', 'file', false],
-  [['read'], '/sys/a', 'file', 'file', false],
-  [['read'], '/run/a', 'file', 'file', false],
-  [['read'], '/running/sys/a', 'file', 'file', true],
-] as const)('after %j of %s, a change from %s to %s counts: %s', async (methods, path, before, after, counts) => {
+  [['read'], '/etc/a', ['file', 'file'], true],
+  [['entry'], '/etc/a', ['directory', 'directory'], true],
+  [['list'], '/etc/a', ['directory', 'directory'], true],
+  [['type'], '/etc/a', ['file', 'file'], true],
+  [['type'], '/srv/a', ['directory', 'directory'], false],
+  [['type'], '/srv/a', ['directory', 'file'], true],
+  [['type', 'list'], '/srv/a', ['directory', 'directory'], true],
+  [['list', 'type'], '/srv/a', ['directory', 'directory'], true],
+  [[], '/etc/a', ['file', 'file'], false],
+  [['read'], '/proc/a', ['file', 'file'], false],
+  [['read'], '/sys/a', ['file', 'file'], false],
+  [['read'], '/run/a', ['file', 'file'], false],
+  [['read'], '/running/sys/a', ['file', 'file'], true],
+] as const)('after %j of %s, a change with the types %j counts: %s', async (methods, path, [before, after], counts) => {
   node.touch(path, { type: before });
   await ask({
     async reads(files) {

@@ -3,6 +3,7 @@ import { describe, expect, test, vi } from 'vitest';
 import type { StatusDocument } from '../../src/status/for-programs.ts';
 import { node, oneFile, type CliNode } from '../cli/support/node.ts';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
+import { stoppedResource } from './support/view.ts';
 
 async function statusOf(one: CliNode, ...more: string[]): Promise<StatusDocument> {
   return JSON.parse((await one.run('status', '--format', 'json', ...more)).out) as StatusDocument;
@@ -145,14 +146,21 @@ test.each([
 describe('a check of the running node that does not finish', () => {
   const hang = (): Promise<never> => new Promise(() => undefined);
 
-  test('is no alarm, and every output names it', async () => {
-    const busy = node();
+  async function withHangingNeeds(): Promise<CliNode> {
+    const busy = node({ own: path => (path === '/run/muster/needs' ? { read: hang } : {}) });
     await busy.run('up');
-    const { files } = busy.system.host;
-    const read = files.read.bind(files);
-    vi.spyOn(files, 'read').mockImplementation((path, ...rest) =>
-      path === '/run/muster/needs' ? hang() : read(path, ...rest),
-    );
+    return busy;
+  }
+
+  test('leaves the warning of a missing dependency', async () => {
+    const busy = await withHangingNeeds();
+    const missing = { ...stoppedResource, code: 'dependency-missing' };
+    busy.stores.put('/run/muster/alarms-needs.json', JSON.stringify({ 'what the resources need': [missing] }));
+    expect((await statusOf(busy)).obstacles).toMatchObject([{ code: 'dependency-missing' }]);
+  });
+
+  test('is no alarm, and every output names it', async () => {
+    const busy = await withHangingNeeds();
     expect((await busy.run('status', '--check')).out).toMatch(/^MUSTER OK .*; not checked: what the resources need\n/);
     expect((await busy.run('status')).out).toContain('not checked: what the resources need (no answer within 8s)');
     expect((await statusOf(busy)).unchecked).toHaveLength(1);
@@ -162,7 +170,7 @@ describe('a check of the running node that does not finish', () => {
     const busy = node();
     await busy.run('up');
     const space = vi
-      .spyOn(busy.system.host.files, 'space')
+      .spyOn(busy.world.host.files, 'space')
       .mockResolvedValue({ free: 0, size: 2 ** 30, hasInodes: true });
     await statusOf(busy);
     space.mockImplementation(hang);

@@ -130,3 +130,16 @@ describe('an old line in the journal is no cause', () => {
     expect(await headlineOn(one)).toMatchObject({ word: 'STRANDED', why: '' });
   });
 });
+
+test('a missed corosync-config is not tested at each call once corosync runs', async () => {
+  const repaired = node({
+    file: 'version: 1\nprerequisites: { conf: { corosync-config: valid, required: false, timeout: 5s } }',
+  });
+  const { commands } = repaired.world.host;
+  commands.answer(['corosync', '-t'], { exitCode: 8, stderr: 'parser error' });
+  await repaired.run('up');
+  const before = commands.calls.length;
+  await repaired.run('status', '--check');
+  expect(repaired.world.isActive('corosync')).toBe(true);
+  expect(commands.calls.slice(before)).not.toContain('corosync -t');
+});

@@ -103,8 +103,12 @@ export async function checkSbd(
   const ofDelay = isUnread ? noAnswer(`${waits}, and no disk of sbd says how long that is`) : passed;
   // The delay of sbd is harmless if the node does not vote meanwhile. That holds on a pacemaker_remote node, and if
   // corosync is ordered after sbd.
-  if (isRemote || sbd.before.includes(corosync) || (await node.order(corosync, 'after')).includes(unit)) return ofDelay;
+  if (isRemote || (await startsBeforeCorosync(sbd, node))) return ofDelay;
   return combine([ofDelay, passedWith(sbdGap(waits, place, (await node.quorum()).waitForAll))]);
+}
+
+async function startsBeforeCorosync({ name, before }: UnitFacts, node: NodeFacts): Promise<boolean> {
+  return before.includes(corosync) || (await node.order(corosync, 'after')).includes(name);
 }
 
 /**
