@@ -37,11 +37,16 @@ function targetsOf({ agent, parameters }: Resource): string[] {
   return [];
 }
 
+function parseInterface({ parameters }: Resource): { readonly card: string; readonly floating: string | undefined } {
+  const [card = ''] = (parameters.get('nic') ?? parameters.get('interface') ?? '').split(':');
+  const floating = canonicalAddress(parameters.get('ip') ?? parameters.get('ipv6addr') ?? '');
+  return { card, floating };
+}
+
 async function checkInterface(resource: Resource, provided: readonly Provided[], node: BootNode): Promise<Outcome> {
   const { id, agent, parameters } = resource;
   if (!/:(IPaddr2?|IPv6addr|ethmonitor)$/.test(agent)) return notApplicable;
-  const [card = ''] = (parameters.get('nic') ?? parameters.get('interface') ?? '').split(':');
-  const floating = canonicalAddress(parameters.get('ip') ?? parameters.get('ipv6addr') ?? '');
+  const { card, floating } = parseInterface(resource);
   const link = card === '' ? await findLinkBeside(floating ?? '', provided, node) : card;
   if (link === undefined) {
     const mayComeWithResource = provided.some(({ links }) => links.length > 0);

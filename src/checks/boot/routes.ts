@@ -36,11 +36,14 @@ export async function routeTo(address: string, { link, via }: NextHop, node: Boo
   const rivals = isUnchanged ? [] : (await routesBeside(link, node)).filter(leadsThere);
   const addresses = (await linksNow(node)).find(({ name }) => name === link)?.addresses ?? [];
   const hasDynamicAddress = addresses.some(({ local, dynamic }) => dynamic && familyOf(local) === family);
+  // Routers announce themselves with a link-local address.
+  const isLinkLocal = (via ?? address).startsWith('fe80:');
+  const learnsRoutes = ({ dynamicFamilies, hasLease }: SavedSettings): boolean =>
+    dynamicFamilies.includes(family) && (hasLease || hasDynamicAddress || isLinkLocal);
 
-  function isIn({ routes, dynamicFamilies, hasLease, hasOtherRoutes }: SavedSettings): boolean | undefined {
-    // Routers announce themselves with a link-local address.
-    const isLinkLocal = (via ?? address).startsWith('fe80:');
-    const isLearnt = dynamicFamilies.includes(family) && (hasLease || hasDynamicAddress || isLinkLocal);
+  function isIn(settings: SavedSettings): boolean | undefined {
+    const { routes, hasOtherRoutes } = settings;
+    const isLearnt = learnsRoutes(settings);
     const own = routes.filter(leadsThere);
     if (own.length === 0 && isLearnt) return true;
     if (own.length === 0) return hasOtherRoutes || rivals.length > 0 ? undefined : false;

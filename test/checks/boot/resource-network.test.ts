@@ -3,14 +3,19 @@ import { checkResourceNetwork } from '../../../src/checks/boot/resource-network.
 import { cibPath } from '../../../src/cluster/cib.ts';
 import { askNode, merged, nextBootOf, type Setup } from '../../outlook/support/running-node.ts';
 import { avoids } from '../../support/cib-configuration.ts';
-import { cibOf, crmMonOf, runs } from '../cluster/resources/support/cluster.ts';
+import { bans, cibOf, crmMonOf, runs } from '../cluster/resources/support/cluster.ts';
 import { primitive } from '../support/cib.ts';
 import { network, networkFile, ring } from './support/ring.ts';
 
 const state = '/run/systemd/netif/links/0';
 
 function site(resources: string, constraints = ''): Setup {
-  const cluster = { resources, constraints, shown: runs('app', 'n2') };
+  const cluster = {
+    resources,
+    constraints,
+    besides: constraints && bans(['app-avoids-n1', 'app', 'n1']),
+    shown: runs('app', 'n2'),
+  };
   return merged(ring, {
     links: { lo: [], eth1: [{ local: '10.77.0.100', prefixlen: 24 }], eth0: [{ local: '10.77.0.11', prefixlen: 24 }] },
     files: { [cibPath]: cibOf(cluster), [state]: `NETWORK_FILE=${networkFile}`, '/etc/hosts': '10.99.0.1 router' },
@@ -71,7 +76,7 @@ it.each<[string, string, Setup, RegExp]>([
   ['another route of the cluster', ping() + route('10.98.0.0/24'), {}, noGateway],
   ['a fence device', primitive('app', 'stonith:fence_ipmilan', { ip: 'router' }), {}, noGateway],
   ['an old fence device', primitive('app', 'stonith:fence_ipmilan', { ipaddr: 'router' }), {}, noGateway],
-  ['a resource of another node', ping(), site(ping(), avoids('never', 'app', 'n1')), fine],
+  ['a resource of another node', ping(), site(ping(), avoids('app', 'n1')), fine],
 ])('%s', async (_, resources, setup, words) => {
   const { status, results } = await askNode(merged(site(resources), setup), checkResourceNetwork);
   expect(`${status} ${JSON.stringify(results)}`).toMatch(words);
