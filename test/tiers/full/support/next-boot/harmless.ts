@@ -128,10 +128,20 @@ systemctl daemon-reload`,
     manager: 'netplan',
     script: `echo '/var/lib/shared /srv/www none bind 0 0' >>/etc/fstab`,
   },
-  // The peer has no firewall, so the first packet of this node opens the way back.
+  {
+    title: 'a card that is gone still has its auto line',
+    manager: 'ifupdown',
+    script: `sed -i '1i auto eth9' /etc/network/interfaces`,
+  },
+  {
+    title: 'the profile loses its id',
+    manager: 'NetworkManager',
+    script: 'sed -i /^id=/d /etc/NetworkManager/system-connections/ring.nmconnection',
+  },
+  // The first packet of this node opens the way back.
   {
     title: 'only the running firewalld has the service',
-    says: 'firewall-not-saved',
+    says: 'unknown',
     manager: 'NetworkManager',
     script: 'firewall-cmd --permanent --remove-service=high-availability',
   },
