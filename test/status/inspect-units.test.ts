@@ -1,8 +1,9 @@
 /** What `muster status` learns from systemd, the daemons and the kernel. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import type { StatusDocument } from '../../src/status/for-programs.ts';
 import { node, oneFile, type CliNode } from '../cli/support/node.ts';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
+import { stoppedResource } from './support/view.ts';
 
 async function statusOf(one: CliNode, ...more: string[]): Promise<StatusDocument> {
   return JSON.parse((await one.run('status', '--format', 'json', ...more)).out) as StatusDocument;
@@ -129,5 +130,52 @@ describe('the full disk of pacemaker', () => {
     await one.run(verb);
     one.world.host.files.setSpace('/var/lib/pacemaker', { free: 0, size: 2 ** 31, hasInodes: true });
     expect((await statusOf(one)).obstacles.map(({ code }) => code)).toEqual(codes);
+  });
+});
+
+test.each([
+  ['enabled', 'failed', ['conflict']],
+  ['disabled', 'failed', []],
+  ['enabled', 'active', []],
+] as const)('beside pacemaker, a pacemaker_remote that is %s and %s', async (unitFileState, initially, codes) => {
+  const former = node({ units: [{ name: 'pacemaker_remote.service', unitFileState, initially }] });
+  await former.run('up');
+  expect((await statusOf(former)).obstacles.map(({ code }) => code)).toEqual(codes);
+});
+
+describe('a check of the running node that does not finish', () => {
+  const hang = (): Promise<never> => new Promise(() => undefined);
+
+  async function withHangingNeeds(): Promise<CliNode> {
+    const busy = node({ own: path => (path === '/run/muster/needs' ? { read: hang } : {}) });
+    await busy.run('up');
+    return busy;
+  }
+
+  test('leaves the warning of a missing dependency', async () => {
+    const busy = await withHangingNeeds();
+    const missing = { ...stoppedResource, code: 'dependency-missing' };
+    busy.stores.put('/run/muster/alarms-needs.json', JSON.stringify({ 'what the resources need': [missing] }));
+    expect((await statusOf(busy)).obstacles).toMatchObject([{ code: 'dependency-missing' }]);
+  });
+
+  test('is no alarm, and every output names it', async () => {
+    const busy = await withHangingNeeds();
+    expect((await busy.run('status', '--check')).out).toMatch(/^MUSTER OK .*; not checked: what the resources need\n/);
+    expect((await busy.run('status')).out).toContain('not checked: what the resources need (no answer within 8s)');
+    expect((await statusOf(busy)).unchecked).toHaveLength(1);
+  });
+
+  test('leaves its obstacle until it has finished', async () => {
+    const busy = node();
+    await busy.run('up');
+    const space = vi
+      .spyOn(busy.world.host.files, 'space')
+      .mockResolvedValue({ free: 0, size: 2 ** 30, hasInodes: true });
+    await statusOf(busy);
+    space.mockImplementation(hang);
+    expect((await statusOf(busy)).obstacles).toMatchObject([{ code: 'disk-full' }]);
+    space.mockRestore();
+    expect((await statusOf(busy)).obstacles).toEqual([]);
   });
 });
