@@ -170,7 +170,7 @@ const judgedKeys = [
   /^nodelist\./,
 ];
 /** The running corosync has these keys even if the file has none. */
-const derivedKeys = /\.(bindnetaddr|mcastaddr)$/;
+const derivedKeys = /\.(bindnetaddr|mcastaddr|watchdog_timeout)$/;
 
 /** Returns the keys that differ, and of which muster cannot tell what they do to a start. */
 function unjudgedDifferences(saved: Settings, running: Settings): string[] {

@@ -73,7 +73,7 @@ it.each<[string, RegExp, Setup]>([
     {
       ...inTotem(''),
       ...running(
-        `${cmap}totem.interface.0.bindnetaddr (str) = a\ntotem.interface.0.mcastaddr (str) = a\nquorum.cancel_wait_for_all (u8) = 0`,
+        `${cmap}totem.interface.0.bindnetaddr (str) = a\ntotem.interface.0.mcastaddr (str) = a\nresources.watchdog_timeout (u32) = 6\nquorum.cancel_wait_for_all (u8) = 0`,
       ),
     },
   ],
