@@ -30,8 +30,8 @@ export const changeMessages = {
     'Fix the file. `muster status` then shows the services that only the file names. They still run.',
   ),
   'would-not-return': notice(
-    'this node would not start its cluster again by itself; the stop continues',
-    '`muster down` has found that the next boot would wait for a prerequisite, hold this node, or start nothing.',
+    'this node would not start its cluster again by itself, or would harm its peers; the stop continues',
+    '`muster down` has found that the next boot would wait for a prerequisite, hold this node, start nothing, or take a disk or service that a peer uses.',
     'Follow the lines under the message before you reboot. `muster plan` checks it again.',
   ),
   'scenario-invalid': exitsWith(exitStatus.invalidFile)(

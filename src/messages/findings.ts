@@ -200,7 +200,7 @@ export const findings = {
     'Test with `attrd_updater -n muster-outcome -Q`. Then run `muster up`, which publishes again and leaves running services alone.',
   ),
   'not-visible': finding(
-    { note: '', warning: 'if the resources of a running node are not visible' },
+    { note: '' },
     'muster could not check something, for the reason in the message. Findings about it may be missing.',
     'Run the command as root. If systemd did not answer, see `systemctl status dbus.service`.',
   ),

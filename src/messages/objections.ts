@@ -42,15 +42,15 @@ export const objections = {
     remedy: 'Run `crm_resource --wait`, and repeat the command.',
   },
   'no-return': {
-    words: 'this node would not start its cluster after a reboot',
+    words: 'this node would not start its cluster after a reboot, or would harm its peers',
     cause:
-      'The next boot would wait for a prerequisite, hold this node, or start nothing. Only `--strict` refuses for that.',
+      'The next boot would wait for a prerequisite, hold this node, start nothing, or take a disk or service that a peer uses. Only `--strict` refuses for that.',
     remedy: '`muster plan` names the reason and its remedy.',
   },
   unseen: {
     words: 'muster cannot tell what a stop would do',
     cause:
-      'crm_mon or corosync does not answer, or corosync is down under a running pacemaker. With `--strict`, the scheduler must answer too.',
+      'crm_mon or corosync does not answer, or corosync is down under a running pacemaker. With `--strict`, the scheduler must answer too, and each check of the next boot must finish.',
     remedy:
       'See `systemctl status corosync pacemaker`, and check what really runs here. If it may be stopped, add `--force`.',
   },

@@ -10,6 +10,7 @@ import {
   asPart,
   cannotKnow,
   combine,
+  failed,
   noAnswer,
   notApplicable,
   passed,
@@ -21,8 +22,8 @@ import { judgeAnswer, notInstalledAlarm } from './agent-answer.ts';
 import { agentPaths, isUsableAgent } from './agent-files.ts';
 import { hasSandboxFailed, inSandbox } from './agent-sandbox.ts';
 import type { BootNode } from './boot-node.ts';
-import { comesLater, comesWithResource, pathParameters, resourceAlarm } from './missing-paths.ts';
-import { acceptsResources, clusterOf, resourcesForThisNode } from './placement.ts';
+import { comesLater, comesWithResource, pathParameters, predecessorsOf } from './missing-paths.ts';
+import { clusterOf, resourcesForThisNode, softenInStandby } from './placement.ts';
 
 const workers = 4;
 const mostResourcesPerAgent = 4;
@@ -70,7 +71,8 @@ async function judgeMissingAgent(resource: Resource, node: BootNode): Promise<Ou
   if (unit !== undefined && (await node.unit(unit)).loadState === 'loaded') return undefined;
   if (await comesWithResource(usual, id, node)) return comesLater(id);
   const remedy = `install ${unit ?? usual}, as on the other nodes`;
-  return resourceAlarm(notInstalledAlarm(resource, 'the agent is missing or not executable', remedy), node);
+  const finding = notInstalledAlarm(resource, 'the agent is missing or not executable', remedy);
+  return softenInStandby(failed(finding), node);
 }
 
 async function validateAll(resources: readonly Resource[], deadline: Milliseconds, node: BootNode): Promise<Outcome[]> {
@@ -95,7 +97,8 @@ async function validateDaily(resource: Resource, deadline: Milliseconds, node: B
   };
   try {
     const outcome = await cachedDaily(question, node, () => validate(resource, deadline, node));
-    return outcome ?? noAnswer(`the agent of ${id} (${agent}) has not answered in time`);
+    if (outcome === undefined) return noAnswer(`the agent of ${id} (${agent}) has not answered in time`);
+    return await softenInStandby(outcome, node);
   } catch (error) {
     if (!(error instanceof InterruptedError)) throw error;
     return unfinished(`not checked: the software of ${id} (${error.message})`);
@@ -103,12 +106,13 @@ async function validateDaily(resource: Resource, deadline: Milliseconds, node: B
 }
 
 async function inputsOf(resource: Resource, node: BootNode): Promise<unknown> {
-  const cluster = await clusterOf(node);
+  const [cib, cluster] = await Promise.all([node.cib(), clusterOf(node)]);
+  const storage = predecessorsOf(resource.id, cib).filter(earlier => pathParameters(earlier).length > 0);
+  const runsHere = ({ id }: Resource) => cluster?.scene.byName.get(id)?.some(whole => isActiveOn(cluster.name, whole));
   return {
     parameters: [...resource.parameters],
     types: await Promise.all(pathParameters(resource).map(path => node.files.type(path).catch(logError))),
-    runsHere: cluster?.scene.byName.get(resource.id)?.some(whole => isActiveOn(cluster.name, whole)),
-    acceptsResources: await acceptsResources(node),
+    storageHere: storage.map(runsHere),
   };
 }
 

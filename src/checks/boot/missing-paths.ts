@@ -8,7 +8,7 @@ import { collect } from '../node-facts.ts';
 import { cannotKnow, failed, passedWithLimit, type Outcome } from '../outcome.ts';
 import type { Judged } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
-import { acceptsResources, clusterOf } from './placement.ts';
+import { clusterOf } from './placement.ts';
 import { resolvePath, tracePath } from './resolve-path.ts';
 import { providersOf } from './shared-storage.ts';
 
@@ -27,15 +27,11 @@ export async function judgeMissingPath(path: string, id: string, finding: Judged
   const opaque = (await absentPredecessors(id, node)).find(({ agent }) => !predictableAgent.test(agent));
   if (opaque && !ofPackages.test(await resolvePath(path, node)))
     return cannotKnow(`${id} needs ${path}, which is missing here unless ${opaque.id} provides it`);
-  return resourceAlarm(finding, node);
+  return failed(finding);
 }
 
 export function comesLater(id: string): Outcome {
   return passedWithLimit(`the files of ${id} that come with another resource`);
-}
-
-export async function resourceAlarm(finding: Judged, node: BootNode): Promise<Outcome> {
-  return (await acceptsResources(node)) ? failed(finding) : cannotKnow(finding.message);
 }
 
 /** True if a resource that does not run here provides the path, or an earlier one names a vacant place above it. */
@@ -66,11 +62,11 @@ async function pathsNamedBy(resource: Resource, node: BootNode): Promise<string[
 
 /** Returns the resources that start before this one, and do not run here now. */
 export async function absentPredecessors(id: string, node: BootNode): Promise<Resource[]> {
-  const cib = await node.cib();
-  return notRunningHere(cib ? predecessorsOf(id, cib) : [], node);
+  return notRunningHere(predecessorsOf(id, await node.cib()), node);
 }
 
-function predecessorsOf(id: string, { resources, startsBefore }: Cib): Resource[] {
+export function predecessorsOf(id: string, cib: Cib | undefined): Resource[] {
+  const { resources = [], startsBefore = [] } = cib ?? {};
   const found = new Set([id]);
   for (const later of found) {
     for (const [earlier, followers] of startsBefore) if (followers.includes(later)) found.add(earlier);

@@ -6,6 +6,8 @@ import { isInStandby } from '../cluster/resources/cluster-wide.ts';
 import type { WholeResource } from '../cluster/resources/resource-list.ts';
 import { primariesOf, type Scene } from '../cluster/resources/scene.ts';
 import { isMeantFor } from '../cluster/resources/share.ts';
+import { cannotKnow, combine, type Outcome } from '../outcome.ts';
+import { isFinding } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
 import type { NeededUnit } from './needed-units.ts';
 
@@ -36,10 +38,12 @@ export async function isNeededHere({ resource }: NeededUnit, node: BootNode): Pr
   return resource === undefined || (await resourcesForThisNode(node)).some(({ id }) => id === resource);
 }
 
-/** False in standby and while the cluster is down, because a node that only votes has none of the software. */
-export async function acceptsResources(node: BootNode): Promise<boolean> {
+/** Turns an alarm into a doubt in standby and while the cluster is down, because a node that only votes lacks software. */
+export async function softenInStandby(outcome: Outcome, node: BootNode): Promise<Outcome> {
+  if (outcome.status !== 'failed') return outcome;
   const cluster = await clusterOf(node);
-  return cluster?.scene.hosts.some(host => host.name === cluster.name && !isInStandby(host)) ?? false;
+  if (cluster?.scene.hosts.some(host => host.name === cluster.name && !isInStandby(host))) return outcome;
+  return combine(outcome.results.filter(isFinding).map(({ message }) => cannotKnow(message)));
 }
 
 export async function mayRunOnPeer({ id }: Resource, node: BootNode): Promise<boolean> {

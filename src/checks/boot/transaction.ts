@@ -6,9 +6,8 @@ import { askOwner, firstLineOf, withEmptyRun } from '../../outlook/owners.ts';
 import { cannotKnow, combine, failed, notApplicable, passed, type Outcome } from '../outcome.ts';
 import { alarm, type Judged } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
-import { resourceAlarm } from './missing-paths.ts';
 import { neededUnits, type NeededUnit } from './needed-units.ts';
-import { isNeededHere } from './placement.ts';
+import { isNeededHere, softenInStandby } from './placement.ts';
 import { judgeUndefinedMount, undefinedMounts } from './required-mounts.ts';
 
 const script = [
@@ -16,7 +15,7 @@ const script = [
   'mount -n -t tmpfs tmpfs /tmp || exit 125',
   // Version 239 moves all processes of its caller's service into a new cgroup, unless it cannot write there.
   'for tree in /sys/fs/cgroup /sys/fs/cgroup/systemd /sys/fs/cgroup/unified; do',
-  '  ! mountpoint -q $tree || mount -n -o remount,bind,ro $tree || exit 125',
+  '  ! mountpoint -q $tree || mount -n -o remount,bind,ro $tree || true',
   'done',
   // It reports only the first missing unit, so the mounts that muster judges itself get a stub.
   'mkdir /run/stubs',
@@ -65,7 +64,7 @@ async function judgeRefusal(unit: NeededUnit, lines: readonly string[], node: Bo
 
 async function unitAlarm(unit: NeededUnit, finding: Judged, node: BootNode): Promise<Outcome> {
   if (unit.resource === undefined) return failed(finding);
-  return (await isNeededHere(unit, node)) ? resourceAlarm(finding, node) : notApplicable;
+  return (await isNeededHere(unit, node)) ? softenInStandby(failed(finding), node) : notApplicable;
 }
 
 /** Matches the units that the cluster may need without naming them. */

@@ -9,9 +9,9 @@ import { collect } from '../node-facts.ts';
 import { cannotKnow, combine, failed, notApplicable, passed, type Outcome } from '../outcome.ts';
 import { alarm } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
-import { judgeMissingPath, resourceAlarm } from './missing-paths.ts';
+import { judgeMissingPath } from './missing-paths.ts';
 import { isExecutable, isPlainPath, neededUnits, startCommandsOf, type NeededUnit } from './needed-units.ts';
-import { isNeededHere } from './placement.ts';
+import { isNeededHere, softenInStandby } from './placement.ts';
 import { resolvePath } from './resolve-path.ts';
 import { providerOf } from './shared-storage.ts';
 import { vitalServices } from './starter.ts';
@@ -40,8 +40,10 @@ async function judgeFault({ words, path }: Fault, unit: NeededUnit, node: BootNo
   const message = `${name}${requiredBy ? `, which ${requiredBy} requires,` : ''} would not start: ${words}`;
   const remedy = `repair that, or correct the unit: systemctl cat ${shellQuote(name)}`;
   const finding = alarm('would-not-start', message, remedy, effect);
-  if (resource !== undefined)
-    return path === undefined ? resourceAlarm(finding, node) : judgeMissingPath(path, resource, finding, node);
+  if (resource !== undefined) {
+    const outcome = path === undefined ? failed(finding) : await judgeMissingPath(path, resource, finding, node);
+    return softenInStandby(outcome, node);
+  }
 
   if (path !== undefined && (await providerOf(path, node))) return passed;
   // While the cluster is down, the file may lie on storage that is not there yet.

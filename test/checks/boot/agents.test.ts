@@ -8,6 +8,7 @@ import {
   appAgent,
   avoiding,
   file,
+  fs,
   inStandby,
   programs,
   runningOn,
@@ -31,6 +32,7 @@ const validations = async (...setups: Setup[]) =>
 it.each<Row>([
   ['is content', 'starts'],
   ['is not executable', 'resource-not-installed', { modes: { [appAgent]: 0o644 } }],
+  ['lacks a file in standby', 'unknown', site(app, inStandby), validates({ exitCode: 5, stderr: 'no /opt/app' })],
   ['takes 17s', 'starts', validates({ takes: 17_000 })],
   ['takes 19s', 'unknown', validates({ takes: 19_000 })],
   ['is banned here', 'unknown', site(app, { besides: bans(['cli-ban-app-on-n1', 'app', 'n1']) })],
@@ -95,12 +97,25 @@ it.each<[string, number, Setup]>([
   ['a new agent', 1, { changed: [appAgent] }],
   ['a new program', 1, { changed: ['/usr/bin'] }],
   ['a file that has come', 1, file('/etc/app')],
-  ['a takeover', 1, site(configured, { shown: runningOn('n1', 'app') })],
-  ['a standby', 1, site(configured, inStandby)],
+  ['a takeover', 0, site(configured, { shown: runningOn('n1', 'app') })],
+  ['a standby', 0, site(configured, inStandby)],
 ])('after %s, monitoring runs the agent %i times', async (_, count, change) => {
   const monitored = together(site(configured), { isQuick: true, written: new Map() });
   await nextBootOf(monitored);
   expect(await validations(monitored, { it: 'path: /etc' }, change)).toHaveLength(count);
+});
+
+it('runs the agent again when its storage has come', async () => {
+  const monitored = together(site(fs + app), { isQuick: true, written: new Map() });
+  await nextBootOf(monitored);
+  const active = site(fs + app, { shown: runningOn('n1', 'fs', 'app') });
+  expect(await validations(monitored, { it: 'path: /etc' }, active)).toHaveLength(1);
+});
+
+it('keeps the alarm of an agent that hangs', async () => {
+  const monitored = together(site(app), { written: new Map() });
+  await verdictOn(monitored, validates({ exitCode: 5, stderr: 'no /opt/app' }));
+  expect(await verdictOn(monitored, hangs)).toBe('resource-not-installed');
 });
 
 it('ends an alarm as soon as the agent is content', async () => {

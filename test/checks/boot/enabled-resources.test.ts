@@ -10,6 +10,7 @@ import { config } from '../support/node.ts';
 import {
   appUnit,
   avoiding,
+  clusterDown,
   file,
   fs,
   programs,
@@ -30,7 +31,7 @@ const early: Setup = { units: { 'pacemaker.service': { activeEnterAt: 9 }, 'redi
 
 it.each<Row>([
   ['is enabled', harms],
-  ['is enabled while the cluster is down', harms, { isDown: true }],
+  ['is enabled while the cluster is down', harms, clusterDown],
   ['is disabled', 'starts', { enabled: [], units: { 'app.service': { unitFileState: 'disabled' } } }],
   [
     'is wanted by an enabled one',
@@ -41,7 +42,7 @@ it.each<Row>([
   ['belongs to a clone', 'starts', site(appUnit, { resources: clone('both', appUnit) })],
   ['belongs to a disabled resource', 'starts', site(service('first', { 'target-role': 'Stopped' }) + appUnit)],
   ['may run only here', 'starts', site(appUnit, avoiding('app', 'n2'))],
-  ['has no peer', 'starts', file('/var/lib/pacemaker/cib/cib.xml', cib(appUnit)), { isDown: true }],
+  ['has no peer', 'starts', file('/var/lib/pacemaker/cib/cib.xml', cib(appUnit)), clusterDown],
   ['is an init script', harms, site(primitive('app', 'lsb:app')), programs('/etc/init.d/app')],
   ...['ExecStart', 'EnvironmentFile', 'WorkingDirectory'].map((key): Row => [
     `has its ${key} on shared storage`,

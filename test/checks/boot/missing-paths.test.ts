@@ -1,8 +1,19 @@
 import { expect, it } from 'vitest';
-import type { Setup } from '../../outlook/support/running-node.ts';
-import { runs } from '../cluster/resources/support/cluster.ts';
+import { checkUnitSettings } from '../../../src/checks/boot/unit-settings.ts';
+import { askNode, type Setup } from '../../outlook/support/running-node.ts';
+import { crmMonOf, runs } from '../cluster/resources/support/cluster.ts';
 import { primitive } from '../support/cib.ts';
-import { appUnit, file, fs, site, unitFile, verdictOn, type Row } from './support/resource-site.ts';
+import {
+  appUnit,
+  clusterDown,
+  file,
+  fs,
+  site,
+  together,
+  unitFile,
+  verdictOn,
+  type Row,
+} from './support/resource-site.ts';
 
 const fails = 'would-not-start';
 const needs = (path: string): Setup => unitFile(`[Service]\nEnvironmentFile=${path}`);
@@ -20,7 +31,7 @@ it.each<Row>([
     here(role),
   ]),
   ['on storage that is leaving', 'limit', needs('/srv/env'), here('Stopping')],
-  ['on storage of a cluster that is down', 'limit', needs('/srv/env'), { isDown: true }],
+  ['on storage of a cluster that is down', 'limit', needs('/srv/env'), clusterDown],
   ['on storage whose folder is a link', 'limit', needs('/data/env'), { symlinks: { '/srv': 'data' } }],
   ['behind a link of the cluster', 'limit', needs('/etc/app/env'), file('/etc/app/old'), site(link + appUnit)],
   ['on a mount unit of the cluster', 'limit', needs('/opt/app/env'), after('systemd:opt-app.mount')],
@@ -61,4 +72,15 @@ it.each<Row>([
   ],
 ])('a missing file %s: %s', async (_, verdict, ...setups) => {
   expect(await verdictOn(site(fs + appUnit), ...setups)).toBe(verdict);
+});
+
+it('raises no alarm if the storage leaves during the check', async () => {
+  const views = ['n1', 'n2'].map(node => crmMonOf({ shown: runs('fs', node) + runs('app', node) }));
+  const moving = {
+    get stdout(): string {
+      return views.shift() ?? '';
+    },
+  };
+  const setup = together(site(fs + appUnit), needs('/srv/env'), { commands: { crm_mon: moving } });
+  expect(await askNode(setup, checkUnitSettings)).toMatchObject({ status: 'passed' });
 });

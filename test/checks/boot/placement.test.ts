@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { service } from '../../support/cib-configuration.ts';
 import { stopped } from '../cluster/resources/support/cluster.ts';
 import { primitive } from '../support/cib.ts';
-import { avoiding, fs, inStandby, site, verdictOn, type Row } from './support/resource-site.ts';
+import { avoiding, clusterDown, fs, inStandby, site, verdictOn, type Row } from './support/resource-site.ts';
 
 const missing = 'resource-not-installed';
 const script = primitive('app', 'lsb:app');
@@ -19,14 +19,9 @@ it.each<Row>([
     'starts',
     site(fs + script, { shown: stopped('fs', 'target_role="Stopped"') + stopped('app') }),
   ],
-  [
-    'is in a bundle',
-    'starts',
-    site(script, { resources: `<bundle id="b"><podman/>${script}</bundle>` }),
-    { isDown: true },
-  ],
+  ['is in a bundle', 'starts', site(script, { resources: `<bundle id="b"><podman/>${script}</bundle>` }), clusterDown],
   ['cannot come in standby', 'unknown', site(script, inStandby)],
-  ['may belong elsewhere, while the cluster is down', 'unknown', site(script), { isDown: true }],
+  ['may belong elsewhere, while the cluster is down', 'unknown', site(script), clusterDown],
   [
     'may belong elsewhere, while pacemaker is silent',
     'unknown',

@@ -11,6 +11,7 @@ const requires = (name: string, activeState: 'failed' | 'inactive'): Setup => ({
   units: { 'corosync.service': { requires: [name], after: [name] }, [name]: { activeState } },
 });
 const requiring = (text: string): Setup => has('[Unit]\nRequires=a.service', { '/etc/systemd/system/a.service': text });
+const run = { '/proc/1/mountinfo': '1 1 0:1 / /run rw - tmpfs tmpfs rw' };
 const fails = 'would-not-start';
 
 it.each<[string, string, Setup]>([
@@ -36,11 +37,11 @@ it.each<[string, string, Setup]>([
   ['a state folder', 'starts', has('WorkingDirectory=/gone\nStateDirectory=a')],
   ['a runtime folder', 'starts', has('WorkingDirectory=/gone\nRuntimeDirectory=a')],
   ['a file in /var/tmp', 'starts', has('EnvironmentFile=/var/tmp/a')],
-  ['a new file in /run', 'starts', { ...has('EnvironmentFile=/run/a'), changed: ['/run/a'] }],
+  ['a new file in /run', 'starts', { ...has('EnvironmentFile=/run/a', run), changed: ['/run/a'] }],
   [
     'a new line for a file that was made by hand',
     fails,
-    { ...has('EnvironmentFile=/run/a'), changed: ['/run/a', dropIn] },
+    { ...has('EnvironmentFile=/run/a', run), changed: ['/run/a', dropIn] },
   ],
   ['a met condition', 'starts', has('[Unit]\nConditionPathExists=/etc/plain\nConditionPathExists=!/gone')],
   ['a negated test of a type', 'starts', has('[Unit]\nConditionPathIsDirectory=!/etc/plain')],

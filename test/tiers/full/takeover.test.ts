@@ -71,9 +71,10 @@ beforeAll(async () => {
   }
   await sh(active, 'until crm_mon -1 | grep -q "Online: . n1 n2"; do sleep 0.3; done');
   const rule = bannedIf('app', '<expression id="lost" attribute="pingd" operation="lt" value="1"/>');
+  const homes = ['app', 'fence'].map(id => `<rsc_location id="${id}-home" rsc="${id}" node="n2" score="9"/>`);
   await configure(active, {
     resources: app + clone('uplinks', ping) + primitive('fence', 'stonith:fence_mock'),
-    constraints: `${rule}<rsc_location id="home" rsc="app" node="n2" score="9"/>`,
+    constraints: rule + homes.join(''),
   });
   await awaitRunning(active, 'site');
   await awaitIdle(active);

@@ -47,7 +47,7 @@ export async function examineResources(
   if (missingUnits.size === 0 && !showsProblem(view, node)) return shown;
 
   const [cib, isIdle] = await Promise.all([askLiveCib(ports, signal), isDcIdle(view.dc, ports, signal)]);
-  if (cib === undefined) return { ...shown, obstacles: [unexamined] };
+  if (cib === undefined) return { ...shown, failures: [unexamined] };
   const now = ports.clock.wallTime().getTime();
   const scene = sceneOf(view, cib);
   const known = { ...shown, choices: [...configuredChoices(scene), ...shown.choices] };
@@ -65,14 +65,7 @@ export async function examineResources(
   return { ...known, obstacles };
 }
 
-const unexamined: Obstacle = {
-  code: 'not-visible',
-  severity: 'warning',
-  effect: 'muster could not check the resources',
-  blocks: false,
-  message: 'crm_mon shows a stopped or failed resource or a fenced node, and cibadmin does not answer',
-  remedy: 'see for yourself: crm_mon -1 --inactive',
-};
+const unexamined: Checked = { subject: 'the resources', results: [], failure: 'cibadmin does not answer' };
 
 interface Here extends Moment {
   readonly node: string;

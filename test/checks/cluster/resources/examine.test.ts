@@ -22,10 +22,13 @@ async function ask(
   if (failing) commands.answer(failing, { exitCode: 102 });
   const list = (names: readonly string[]): Promise<UnitState[]> => Promise.all(names.map(name => systemd.unit(name)));
   const ports = { commands, clock, files, systemd: { list } };
-  const { obstacles } = await clock.run(
+  const { obstacles, failures = [] } = await clock.run(
     examineResources({ view: viewOf(first), node: 'n1' }, ports, new AbortController().signal),
   );
-  return { codes: obstacles.map(({ code }) => code), calls: commands.calls };
+  return {
+    codes: [...obstacles.map(({ code }) => code), ...failures.flatMap(({ failure }) => failure ?? [])],
+    calls: commands.calls,
+  };
 }
 
 test('asks nothing while every resource runs or is disabled', async () => {
@@ -47,7 +50,7 @@ test('does not trust an idle DC for a resource that has stopped since', async ()
 });
 
 test.each([
-  [['cibadmin', '--query'], ['not-visible']],
+  [['cibadmin', '--query'], ['cibadmin does not answer']],
   [crmMonCommand, []],
 ])('if %j fails meanwhile, reports %j', async (failing, codes) => {
   const cluster = { resources, shown: stopped('app') };

@@ -124,7 +124,7 @@ test.each<[string, Partial<Cluster>, string[]]>([
 test.each<[string, Partial<Cluster>, string, string]>([
   [
     'a forgotten ban before a node that is offline',
-    { ...banned, states: ['', 'online="false"'], isBusy: true },
+    { ...banned, states: ['', 'online="false"'] },
     'a move or ban has left a constraint that keeps app from n1; no other node may run it',
     'pcs resource clear app',
   ],
