@@ -199,8 +199,7 @@ export const findings = {
     'With `publish: true`, muster could not write the node attributes within 5s. attrd_updater is missing, or pacemaker does not accept them. Location rules and the other nodes see old values or none.',
     'Test with `attrd_updater -n muster-outcome -Q`. Then run `muster up`, which publishes again and leaves running services alone.',
   ),
-  'not-visible': finding(
-    { note: '' },
+  'not-visible': note(
     'muster could not check something, for the reason in the message. Findings about it may be missing.',
     'Run the command as root. If systemd did not answer, see `systemctl status dbus.service`.',
   ),

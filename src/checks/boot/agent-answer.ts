@@ -2,8 +2,8 @@
  * Judges the answer of an agent. The exit status decides whether something is wrong. The words only tell root where to
  * look, because the sandbox and a passive node hide much from a sound agent.
  */
-import { isIP } from 'node:net';
 import type { Resource } from '../../cluster/cib.ts';
+import { canonicalAddress } from '../../lib/ip-address.ts';
 import { redactFileText } from '../../lib/redact.ts';
 import { shellQuote } from '../../lib/shell.ts';
 import { printable } from '../../lib/terminal-text.ts';
@@ -152,7 +152,7 @@ async function namesPrivateProgram(paths: readonly string[], node: BootNode): Pr
 /** The sandbox has none of the node's cards and routes. */
 async function namesNetwork(words: string, { files }: BootNode): Promise<boolean> {
   const cards = (await files.list('/sys/class/net')) ?? [];
-  return words.split(/[\s[\]]/).some(word => cards.includes(word) || isIP(word) !== 0);
+  return words.split(/[\s[\]]/).some(word => cards.includes(word) || canonicalAddress(word) !== undefined);
 }
 
 function findingOf(resource: Resource, fault: string): Judged {

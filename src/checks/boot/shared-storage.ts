@@ -133,8 +133,10 @@ async function checkVolumeGroup(resource: Resource, node: BootNode): Promise<Out
   const group = parameters.get('vgname') ?? parameters.get('volgrpname') ?? '';
   const isLocked = /^(lvmlockd|clvmd)$/.test(parameters.get('vg_access_mode') ?? '');
   if (isLocked || (await node.files.read('/etc/lvm/lvm.conf')) === undefined) return notApplicable;
-  if (await isLeftOutOfLists(group, node)) return passed;
+  return (await isLeftOutOfLists(group, node)) ? passed : judgeAutoactivation(group, resource, node);
+}
 
+async function judgeAutoactivation(group: string, resource: Resource, node: BootNode): Promise<Outcome> {
   const vgs = (field: string) => ['vgs', '--readonly', '--foreign', '--noheadings', '-o', field, group];
   const disks = await askOwner(vgs('pv_name'), node);
   const disk = /\/dev\/\S+/.exec(disks.stdout)?.[0];

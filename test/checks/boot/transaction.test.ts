@@ -54,7 +54,7 @@ it.each([
   ['cannot move processes', /in \/sys\/fs\/cgroup \S+\/systemd \S+\/unified; do\n.*remount,bind,ro/],
   [
     'finds the stubs and the installed units',
-    'cd /run\nexport SYSTEMD_UNIT_PATH=/run/stubs: SYSTEMD_LOG_TARGET=console SYSTEMD_COLORS=0',
+    'cd /run\nexport SYSTEMD_UNIT_PATH=/run/stubs: SYSTEMD_LOG_TARGET=console SYSTEMD_COLORS=0 SYSTEMD_LOG_COLOR=0',
   ],
   [
     'builds the whole boot',
