@@ -99,12 +99,15 @@ export async function checkSbd(
     return failed({ code: 'timeouts', severity: 'error', message, remedy, nextBoot: down });
   }
 
-  const isUnread = delay === undefined && Number.isFinite(limit);
-  const ofDelay = isUnread ? noAnswer(`${waits}, and no disk of sbd says how long that is`) : passed;
+  const ofDelay = delay === undefined ? judgeUnreadDelay(waits, limit) : passed;
   // The delay of sbd is harmless if the node does not vote meanwhile. That holds on a pacemaker_remote node, and if
   // corosync is ordered after sbd.
   if (isRemote || (await startsBeforeCorosync(sbd, node))) return ofDelay;
   return combine([ofDelay, passedWith(sbdGap(waits, place, (await node.quorum()).waitForAll))]);
+}
+
+function judgeUnreadDelay(waits: string, limit: Milliseconds): Outcome {
+  return Number.isFinite(limit) ? noAnswer(`${waits}, and no disk of sbd says how long that is`) : passed;
 }
 
 async function startsBeforeCorosync({ name, before }: UnitFacts, node: NodeFacts): Promise<boolean> {
