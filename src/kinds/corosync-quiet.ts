@@ -22,8 +22,9 @@ for socket in /dev/log /run/systemd/journal/socket; do
 done
 while [ "$1" != -- ]; do
   folder=$(dirname "$1")
-  if [ -f "$1" ] && [ -w "$1" ]; then cover --bind /dev/null "$1"
-  elif [ ! -e "$1" ] && [ -d "$folder" ] && [ -w "$folder" ]; then
+  if [ -e "$1" ]; then
+    if [ -f "$1" ] && [ -w "$1" ]; then cover --bind /dev/null "$1"; fi
+  elif [ -d "$folder" ] && [ -w "$folder" ]; then
     case $folder in /var/log*) cover -t tmpfs tmpfs "$folder"; esac
   fi
   shift
