@@ -27,8 +27,11 @@ export function site(resources: string, more: Partial<Cluster> = {}): Setup {
 }
 
 export const runningOn = (node: string, ...ids: string[]): string => ids.map(id => runs(id, node)).join('');
-/** The cluster has had a good start here before. */
-export const clusterDown: Setup = { isDown: true, notes: true, lastBoot: 'met', written: new Map() };
+/** The cluster has run here in this boot. */
+export const clusterDown: Setup = {
+  isDown: true,
+  units: { 'corosync.service': { activeEnterAt: 1 }, 'pacemaker.service': { activeEnterAt: 1 } },
+};
 export const inStandby: Partial<Cluster> = { states: ['standby="true"', ''] };
 
 export function avoiding(id: string, node: string): Partial<Cluster> {
