@@ -2,6 +2,7 @@ import { leavesOf } from '../../../src/kinds/spec.ts';
 import { mountUnitName } from '../../../src/systemd/unit-name.ts';
 import type { FakeUnit } from '../../checks/support/fake-systemd.ts';
 import { config } from '../../checks/support/node.ts';
+import { tracking } from '../../kinds/explanations/clock.ts';
 import { up, type Setup } from '../../outlook/support/running-node.ts';
 
 /** A running node that has booted with this file, and has each thing in it in the usual way. */
@@ -31,7 +32,15 @@ export function fittingNode(text: string): Setup {
       units[unit] = up;
     }
   }
-  return { file, files, units, links, enabled, lastBoot: 'met', commands: { timedatectl: { stdout: 'yes' } } };
+  return {
+    file,
+    files,
+    units,
+    links,
+    enabled,
+    lastBoot: 'met',
+    commands: { timedatectl: { stdout: 'yes' }, chronyc: tracking('0.001') },
+  };
 }
 
 const loggedIn = {
