@@ -9,9 +9,9 @@ const namespaces = '--pid --fork --kill-child --mount-proc --propagation=slave -
 
 /** An empty /run also hides the sockets of the journal, of D-Bus and of the daemons. */
 const privateFolders = `for folder in /run /tmp /var/tmp /dev/shm; do
-  [ ! -d $folder ] || mount -n -t tmpfs -o size=16m tmpfs $folder
+  if [ -d $folder ]; then mount -n -t tmpfs -o size=16m tmpfs $folder; fi
 done
-[ ! -S /dev/log ] || mount -n --bind /dev/null /dev/log
+if [ -S /dev/log ]; then mount -n --bind /dev/null /dev/log; fi
 mount -n --rbind /var/log /var/log
 mount -n -o remount,bind,ro /var/log
 mkdir -m 777 /run/bin /run/lock /run/resource-agents`;
@@ -39,7 +39,7 @@ const asNobody = [
  * `setpriv --pdeathsig` would be simpler, but RHEL 8 lacks it.
  */
 const supervised = `${asNobody} env PATH="/run/bin:$PATH" "$@" >&2 &
-job=$!
+job="$!"
 (trap '' PIPE; while sleep 0.5 && echo; do :; done; kill -KILL $job) &
 wait $job`;
 

@@ -15,7 +15,7 @@ const script = [
   'mount -n -t tmpfs tmpfs /tmp || exit 125',
   // Version 239 moves all processes of its caller's service into a new cgroup, unless it cannot write there.
   'for tree in /sys/fs/cgroup /sys/fs/cgroup/systemd /sys/fs/cgroup/unified; do',
-  '  ! mountpoint -q $tree || mount -n -o remount,bind,ro $tree || true',
+  '  mountpoint -q $tree && mount -n -o remount,bind,ro $tree || true',
   'done',
   // It reports only the first missing unit, so the mounts that muster judges itself get a stub.
   'mkdir /run/stubs',
