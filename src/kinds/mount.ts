@@ -9,6 +9,7 @@ import * as z from 'zod/mini';
 import { readCib, type Resource } from '../cluster/cib.ts';
 import { readMountTable } from '../cluster/mount-table.ts';
 import { lookAgain, untilAborted, type OneAtATime } from '../lib/async.ts';
+import { logError } from '../lib/debug-log.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Files, Ports } from '../ports.ts';
 import { mountOutlook } from '../outlook/mounts.ts';
@@ -97,7 +98,7 @@ function withResourceHint(path: string, mounted: Condition, { files }: Ports): C
   const readOnce = () =>
     (reading ??= readCib(files).then(
       cib => (resource = cib?.resources.find(mountsIt)),
-      () => undefined,
+      logError,
     ));
 
   const corrected = (seen: Observation): Observation => {

@@ -44,8 +44,10 @@ describe('tryTimeout', () => {
       const { status } = await world.clock.run(conditionOf(spec, polling, world).look(new AbortController().signal));
       return [status, world.clock.now()];
     };
-    expect(await look({})).toEqual(['unmet', normally]);
-    expect(await look({ tryTimeout: '30s' })).toEqual(['unmet', 30_000]);
+    // A local socket is silent only if its path hangs, which says nothing about the daemon.
+    const expected = kind === 'unix' ? 'unknown' : 'unmet';
+    expect(await look({})).toEqual([expected, normally]);
+    expect(await look({ tryTimeout: '30s' })).toEqual([expected, 30_000]);
   });
 
   it.each(cases)('of $kind is a duration', ({ kind, main }) => {
