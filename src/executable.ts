@@ -4,11 +4,30 @@
  */
 import { startupSnapshot } from 'node:v8';
 import { loadVerbs } from './cli/program.ts';
+import { warmUp } from './rehearsal/warm-up.ts';
 import { runProcess } from './run-process.ts';
 
 async function load(): Promise<void> {
   await Promise.all([loadVerbs(), import('./systemd/dbus-systemd.ts'), import('execa')]);
+  await withSignalsKept(warmUp);
+}
+
+const keptSignals: AbortSignal[] = [];
+
+/** V8 cannot take a snapshot while a finalizer is due, and Node has one for each signal in `AbortSignal.any`. */
+async function withSignalsKept(work: () => Promise<unknown>): Promise<void> {
+  const any = AbortSignal.any.bind(AbortSignal);
+  AbortSignal.any = signals => {
+    const joined = any(signals);
+    keptSignals.push(joined, ...signals);
+    return joined;
+  };
+  await work();
+  AbortSignal.any = any;
 }
 
 void load();
-startupSnapshot.setDeserializeMainFunction(() => void runProcess());
+startupSnapshot.setDeserializeMainFunction(() => {
+  keptSignals.length = 0;
+  void runProcess();
+});

@@ -1,0 +1,21 @@
+/** V8 compiles a function at its first call. A snapshot that is taken after a simulated start has that work done. */
+import { readConfig } from '../config/read-config.ts';
+import { rehearse, type Rehearsal } from './rehearse.ts';
+import { fairWeather } from './scenario.ts';
+
+const text = `# A comment.
+version: 1
+prerequisites:
+  ring: { address: 192.0.2.1 }
+  data: { mount: /srv/data, required: false, timeout: 2min }
+  storage:
+    unit: storage.service
+services: [corosync, pacemaker, pcsd]
+`;
+
+/** It reads nothing of this machine, so that nothing of it gets into the snapshot. */
+export function warmUp(): Promise<Rehearsal> {
+  const { config } = readConfig([{ file: 'muster.yaml', text }]);
+  if (config === undefined) throw new Error('the file of the warm-up is invalid');
+  return rehearse(config, fairWeather, { host: 'n1', version: '', startedAt: new Date(0) });
+}
