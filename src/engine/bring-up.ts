@@ -167,6 +167,7 @@ async function waitAndStart(context: RunContext, inquiry: Inquiry, waits: Waits)
   if (stack === 'running' && !context.recover) void inquiry.findings();
   if (stack !== 'down') return await continueAtOnce(context, waits, stack, whenStarted(context));
 
+  waits.watchlist.startImplicitChecks();
   const asking = Promise.all([watchJobsAhead(context, queue), stopOrders.heed()]);
   const answers = await within(asking, context.config.deadline, ports.clock, stop.signal);
   if (answers === timedOut) throw new SystemdError('systemd-late');

@@ -50,6 +50,9 @@ export class Watch {
    * for it.
    */
   #failure: Observation | undefined;
+  #isChecking = false;
+  /** The latest result from before the wait. */
+  #early: { readonly seen: Observation; readonly at: Milliseconds } | undefined;
 
   /**
    * `onNews` is called when a check or a skip may have changed the prerequisite's status. It is not called when a time
@@ -95,14 +98,26 @@ export class Watch {
    */
   begin(unproved: string | undefined, isAwaited: () => boolean): void {
     const { signal } = this.#end;
-    const watch = () => signal.aborted || this.#condition.watch((seen, at) => this.#observe(seen, at), signal);
+    const watch = () => this.startChecks();
     this.watchedAt = this.#context.ports.clock.now();
     this.#context.emit({ type: 'prerequisite-watched', name: this.name });
+    if (this.#early) this.#observe(this.#early.seen, this.#early.at);
     const { starts = [], actions = [] } = this.#condition;
     if (starts.length + actions.length === 0 && unproved === undefined) watch();
     // Begin the checks only after systemd has queued the start, so that an earlier failure of the unit does not count
     // as `broken`.
     else this.#start(unproved, isAwaited, signal).then(watch).catch(ignoreAbort(signal));
+  }
+
+  /** This may come before `begin`. Until then no result is reported, and no time limit runs. */
+  startChecks(): void {
+    const { signal } = this.#end;
+    if (this.#isChecking || signal.aborted) return;
+    this.#isChecking = true;
+    this.#condition.watch((seen, at = this.#context.ports.clock.now()) => {
+      if (this.watchedAt === undefined) this.#early = { seen, at };
+      else this.#observe(seen, at);
+    }, signal);
   }
 
   async #start(unproved: string | undefined, isAwaited: () => boolean, signal: AbortSignal): Promise<void> {

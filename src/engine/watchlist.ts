@@ -48,6 +48,12 @@ export class Watchlist {
     this.#watches = new Map(context.config.prerequisites.map(each => [each.name, this.#watchOf(each)]));
   }
 
+  /** `corosync -t` is the slowest check of a plain boot, so it runs while muster still reads systemd's jobs. */
+  startImplicitChecks(): void {
+    for (const watch of this.#where(({ prerequisite, isOver }) => prerequisite.implicit && !isOver))
+      watch.startChecks();
+  }
+
   /**
    * Decides whether the wait for the `awaited` prerequisites is over, and reports changes. Also begins to check
    * prerequisites whose `after` entries are done.
