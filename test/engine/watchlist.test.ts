@@ -68,6 +68,25 @@ describe('watches begin when their turn comes', () => {
     expect(watched()).toEqual(['a']);
   });
 
+  test('an implicit one may be checked earlier, and the wait begins with its latest result', () => {
+    const { watchlist, judge, tell, watched, lines } = listOf({ a: { implicit: true }, b: {} });
+    watchlist.startImplicitChecks();
+    tell('a', unmet);
+    tell('a', met);
+    expect([watched(), lines()]).toEqual([['a'], []]);
+
+    judge();
+    expect(lines()).toEqual([
+      'prerequisite-watched a',
+      'prerequisite-observed a: there',
+      'prerequisite-watched b',
+      'prerequisite-met a',
+    ]);
+    tell('b', met);
+    tell('a', unmet);
+    expect(judge()).toBe('waiting');
+  });
+
   test('the others in the same judgement that finds theirs met, and each once', () => {
     const { judge, tell, watched, lines } = listOf({ a: {}, b: { after: ['a'] } });
     judge();

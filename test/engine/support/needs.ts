@@ -26,6 +26,7 @@ export interface NeedOptions {
   readonly stable?: string;
   /** Of polled ones; default 2s. */
   readonly every?: string;
+  readonly implicit?: true;
 }
 
 /** A path, watched by events: `'met 3s, lost 4s'`. */
@@ -109,7 +110,7 @@ export function prerequisiteOf(name: string, { spec, options }: Need): Prerequis
     after,
     stable: stable === undefined ? 0 : ms(stable),
     polling: { initial: 500, factor: 1, every: ms(every), jitter: false },
-    implicit: false,
+    implicit: options.implicit === true,
   };
 }
 
