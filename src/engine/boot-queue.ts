@@ -373,8 +373,7 @@ export class BootQueue {
       this.#phase = { is: 'starting', openedFor: this.bootWait.isRequested ? 'request' : 'prerequisites' };
       // Do not wait for the answer. corosync could start meanwhile, and muster would think that somebody else did that.
       this.#inBackground(passGate(gate.job.id, ports));
-      this.#inBackground(this.#inTurn(() => this.#waiting.reviewStops()));
-      this.#inBackground(this.#inTurn(() => this.#waiting.reviewBoundUnits()));
+      this.#inBackground(this.#inTurn(() => this.#waiting.reviewStops({ isOpening: true })));
     }
     if (areQueued) this.#follow(states);
   }

@@ -64,6 +64,8 @@ export class GatedJobs {
   async update(): Promise<JobGraph> {
     const { wakeup } = this.#context;
     const graph = await this.#readGraph();
+    await this.#waiting.noteRestartedBoundUnits();
+    await this.#waiting.reviewBoundUnits();
     const isSame = graph.size === this.#graph.size && [...graph.keys()].every(unit => this.#graph.has(unit));
     if (graph.size > 0 && !isSame) {
       await this.#waiting.reviewStops();
@@ -107,7 +109,6 @@ export class GatedJobs {
    */
   async parkAll(passing: string | undefined): Promise<ParkedUnit[] | undefined> {
     const { config, ports } = this.#context;
-    await this.#waiting.reviewBoundUnits();
     const queued = (await this.#readQueued(this.#graph)).filter(({ unit }) => unit !== passing);
     const [requested, waiting] = await ports.systemd.list([requestedTarget, waitingTarget]);
     if (isUp(requested) && (this.#bootWait.isListening || !isUp(waiting))) {

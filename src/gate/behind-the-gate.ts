@@ -117,7 +117,7 @@ export async function unitsBehindTheGate(graph: JobGraph, services: Services, sy
       wasEnabled: facts.unitFileState === 'enabled',
       comesWithDaemon: withDaemons.has(unit) && !ownDaemons.includes(unit),
       isAtGate: graph.get(gateUnit)?.some(job => job.id === id) === true,
-      boundBy: facts.boundBy.filter(other => !inQueue.has(other)),
+      boundBy: facts.boundBy.filter(other => !inQueue.has(other) && !isOfMuster(other)),
     }));
 }
 

@@ -128,3 +128,8 @@ export function mergeLists(first: readonly ParkedUnit[], second: readonly Parked
   const known = new Set(first.map(({ unit }) => unit));
   return [...first, ...second.filter(({ unit }) => !known.has(unit))];
 }
+
+/** Returns the list in its order, with the `changed` lines in the place of the old ones. */
+export function replaceLines(list: readonly ParkedUnit[], changed: readonly ParkedUnit[]): ParkedUnit[] {
+  return list.map(line => changed.find(({ unit }) => unit === line.unit) ?? line);
+}

@@ -5,7 +5,8 @@
 import type { Ports } from '../ports.ts';
 import { isInactive, isUp, restartIsDue, startIsQueued } from '../systemd/systemd.ts';
 import { jobsBehindTheGate, unitsBehindTheGate, type QueuedUnit, type Services } from './behind-the-gate.ts';
-import { mergeLists, readParked, writeParked, type ParkedUnit } from './parked-list.ts';
+import { parkBoundUnits } from './bound-units.ts';
+import { mergeLists, readParked, replaceLines, writeParked, type ParkedUnit } from './parked-list.ts';
 import { startStandIn } from './stand-ins.ts';
 import { bootTarget, bootUnit, gateUnit, waitingTarget } from './units.ts';
 
@@ -34,7 +35,8 @@ export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): P
   // Record the units on disk before removing their jobs, so that they can still be requested if muster is killed in
   // between.
   const earlier = (await readParked(ports)).filter(old => !units.some(({ unit }) => unit === old.unit));
-  await writeParked(mergeLists(listed, earlier), ports);
+  const ended = await parkBoundUnits(known, ports);
+  await writeParked(replaceLines(mergeLists(listed, earlier), ended), ports);
 
   // Remove the jobs in reverse start order, because systemd runs a job as soon as the job that it waits for is gone.
   const cancelLast: number[] = [];

@@ -16,6 +16,15 @@ type StandInPorts = Pick<Ports, 'files' | 'systemd'>;
 
 export const standInOf = (unit: string): string => `${standInPrefix}${unit}.target`;
 
+/** systemd starts this target as the stand-in ends, so the unit's next stop shows too. */
+export const secondStandInOf = (unit: string): string => standInOf(standInOf(unit));
+
+/** This target has the BindsTo= of a running unit, so it ends whenever systemd stops that unit for a lost job. */
+export const boundTargetOf = (unit: string): string => standInOf(`bound-like-${unit}`);
+
+/** The first version of systemd with OnSuccess=. An older one would warn of that line at each reload. */
+const onSuccessSince = 249;
+
 /** Each attempt of muster starts muster-waiting.target again. Its stand-in keeps the time of the first stop. */
 export const firstStopTarget = standInOf(waitingTarget);
 
@@ -68,20 +77,40 @@ export async function endStandIns(listed: readonly ParkedUnit[], ports: StandInP
  * Writes drop-ins that take effect at the next reload. A unit wants its stand-in, so a start undoes a stop. A stand-in
  * stops after those that can pass a stop on to it, so its time tells such a stop from an earlier one (stops.ts).
  */
-export async function linkStandIns(watched: readonly string[], { files, systemd }: StandInPorts): Promise<void> {
+export async function linkStandIns(
+  watched: readonly string[],
+  bound: readonly string[],
+  { files, systemd }: StandInPorts,
+): Promise<void> {
+  if (watched.length === 0) return;
   const factsOf = askOnce(systemd);
-  const write = (unit: string, line: string): Promise<void> =>
+  const write = (unit: string, ...lines: string[]): Promise<void> =>
     files.write(
       `/run/systemd/system/${unit}.d/70-muster.conf`,
-      `# Written by muster for this boot.\n[Unit]\n${line}\n`,
+      `# Written by muster for this boot.\n[Unit]\n${lines.join('\n')}\n`,
     );
 
-  if (watched.length > 0) await startStandIn(waitingTarget, systemd);
+  await startStandIn(waitingTarget, systemd);
+  const hasOnSuccess = Number(/\d+/.exec(await systemd.version())?.[0]) >= onSuccessSince;
+  const withTarget = bound.filter(unit => watched.includes(unit) && isUnitName(boundTargetOf(unit)));
+  await Promise.all(withTarget.map(unit => systemd.startAtOnce(boundTargetOf(unit))));
   for (const unit of await withoutLink(watched, factsOf)) {
     const sources = await findSourceTargets(unit, watched, factsOf);
     if (sources.includes(waitingTarget)) sources.push(firstStopTarget);
-    const ordering = sources.length > 0 ? [write(standInOf(unit), `Before=${sources.join(' ')}`)] : [];
-    await settleAll([write(unit, `Wants=${standInOf(unit)}`), ...ordering]);
+    const writes = [write(unit, `Wants=${standInOf(unit)}`)];
+    if (withTarget.includes(unit)) {
+      writes.push(write(boundTargetOf(unit), `BindsTo=${(await factsOf(unit)).bindsTo.join(' ')}`));
+      sources.push(boundTargetOf(unit));
+    }
+    const lines = sources.length > 0 ? [`Before=${sources.join(' ')}`] : [];
+    const second = secondStandInOf(unit);
+    if (sources.length > 0 && hasOnSuccess && isUnitName(second)) {
+      writes.push(write(second, `PartOf=${unit}`));
+      // In any other mode, this start would conflict with a shutdown.
+      lines.push(`OnSuccess=${second}`, 'OnSuccessJobMode=ignore-dependencies');
+    }
+    if (lines.length > 0) writes.push(write(standInOf(unit), ...lines));
+    await settleAll(writes);
   }
 }
 

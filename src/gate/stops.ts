@@ -2,8 +2,10 @@
  * Finds the waiting units that somebody has stopped, directly or through another unit. units/muster-fallback/stops.sh
  * has the same rules.
  */
+import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { isUp, startIsQueued, type Systemd, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
+import { isUnitName } from '../systemd/unit-name.ts';
 import { askOnce, reach } from './behind-the-gate.ts';
 import { isInThisBoot, type ParkedUnit } from './parked-list.ts';
 import {
@@ -11,6 +13,7 @@ import {
   firstStopTarget,
   pulledInBy,
   readWatched,
+  secondStandInOf,
   standInOf,
   startStandIn,
   stopSourcesOf,
@@ -32,9 +35,14 @@ export function isUpOrStarting(unit: UnitState): boolean {
   return isUp(unit) || unit.activeState === 'activating';
 }
 
-export async function findStops(listed: readonly ParkedUnit[], ports: StopPorts): Promise<Stops> {
+/** The stops of the `excused` units do not count. */
+export async function findStops(
+  listed: readonly ParkedUnit[],
+  ports: StopPorts,
+  excused: readonly string[] = [],
+): Promise<Stops> {
   const stops = { stopped: new Set<string>(), pulling: new Set<string>() };
-  const origins = await findOrigins(listed, ports);
+  const origins = (await findOrigins(listed, ports)).filter(unit => !excused.includes(unit));
   if (origins.length === 0) return stops;
 
   const factsOf = askOnce(ports.systemd);
@@ -88,44 +96,65 @@ export async function parkStoppedJobs(
     const hasRun = await isInThisBoot(facts.inactiveExitAt, ports.systemd);
     if (isUpOrStarting(facts) || (hasRun && !isRolledBack)) continue;
 
-    const standIn = await factsOf(standInOf(line.unit));
-    const sources = await Promise.all(targets.map(factsOf));
-    const wereDown = await Promise.all(sources.map(source => wasDownAtStop(source, standIn, ports.systemd)));
-    if (isRolledBack || wereDown.includes(true)) passedOn.push(line.unit);
+    if (isRolledBack || (await isOnlyPassedOn(line.unit, targets, ports.systemd))) passedOn.push(line.unit);
     // A part of the cluster must not start without it, as other parked units may.
     const role = stopsWithCluster && line.role !== 'beyond' ? 'needs' : line.role;
     lines.push({ ...line, role, wasQueued: false });
   }
-  await Promise.all(passedOn.map(unit => startStandIn(unit, ports.systemd)));
+  await Promise.all(passedOn.map(unit => restoreStandIn(unit, ports.systemd)));
   return lines;
 }
 
-async function wasDownAtStop(source: UnitFacts, standIn: UnitFacts, systemd: Systemd): Promise<boolean> {
-  const stoppedAt = standIn.activeExitAt;
+/**
+ * True if the stop of the unit came from one of the `targets`. Without a second stand-in, a stop of its own may have
+ * followed unseen. The unit then stays down, unless the first stop was that of the cluster.
+ */
+export async function isOnlyPassedOn(unit: string, targets: readonly string[], systemd: Systemd): Promise<boolean> {
+  const { activeExitAt } = await systemd.unit(standInOf(unit));
+  const sources = await findTargetsDownAt(activeExitAt, targets, systemd);
+  if (sources.includes(waitingTarget)) return true;
+  return sources.length > 0 && isUp(await readSecondStandIn(unit, systemd));
+}
+
+/** Starts the stand-in again after a stop that was not meant for the unit, unless a second stop has followed. */
+export async function restoreStandIn(unit: string, systemd: Systemd): Promise<void> {
+  if (await hasSecondStop(unit, systemd)) return;
+  await startStandIn(unit, systemd);
+  // That stop may have come between the question and the start.
+  if (await hasSecondStop(unit, systemd)) await systemd.stopAlone(standInOf(unit));
+}
+
+export async function hasSecondStop(unit: string, systemd: Systemd): Promise<boolean> {
+  const second = await readSecondStandIn(unit, systemd);
+  if (second === undefined || isUpOrStarting(second)) return false;
+  // Until the unit is down, systemd also passes on the stops of other units.
+  const { activeState, inactiveEnterAt } = await systemd.unit(unit);
+  return activeState !== 'deactivating' && second.activeExitAt > inactiveEnterAt;
+}
+
+async function readSecondStandIn(unit: string, systemd: Systemd): Promise<UnitFacts | undefined> {
+  return isUnitName(secondStandInOf(unit)) ? systemd.unit(secondStandInOf(unit)) : undefined;
+}
+
+/** The time 0 stands for any time of this boot. */
+export async function findTargetsDownAt(
+  time: Milliseconds,
+  targets: readonly string[],
+  systemd: Systemd,
+): Promise<string[]> {
+  const wereDown = await Promise.all(targets.map(target => wasDownAt(time, target, systemd)));
+  return targets.filter((_, place) => wereDown[place]);
+}
+
+async function wasDownAt(stoppedAt: Milliseconds, target: string, systemd: Systemd): Promise<boolean> {
+  const source = await systemd.unit(target);
   // systemd forgets the times of a stand-in that its unit does not want yet.
-  if (stoppedAt === 0) return !isUp(source) || isInThisBoot(source.activeExitAt, systemd);
+  if (stoppedAt === 0)
+    return !isUp(source) || source.job?.type === 'stop' || isInThisBoot(source.activeExitAt, systemd);
   if (source.activeExitAt <= stoppedAt) return !isUp(source) || stoppedAt <= source.activeEnterAt;
   if (source.name !== waitingTarget || source.activeEnterAt < stoppedAt) return false;
 
   // The target has started and stopped since, which has overwritten the time of any earlier stop.
   const { activeExitAt: firstStopAt } = await systemd.unit(firstStopTarget);
   return firstStopAt <= stoppedAt && isInThisBoot(firstStopAt, systemd);
-}
-
-/**
- * Returns the listed units with BindsTo= that have ended although nothing has taken a job of the cluster. They have no
- * stand-in while they run, because parking stops them too. Call this only as the wait behind the gate ends.
- */
-export async function findEndedBoundUnits(listed: readonly ParkedUnit[], systemd: Systemd): Promise<string[]> {
-  const parked = listed.filter(({ isWatched, wasQueued }) => !isWatched && !wasQueued);
-  if (parked.length === 0 || parked.some(({ role }) => role === 'own')) return [];
-
-  const ended: string[] = [];
-  for (const { unit } of parked) {
-    const { activeState, job, activeExitAt, bindsTo } = await systemd.unit(unit);
-    if (activeState !== 'inactive' || job !== undefined || !(await isInThisBoot(activeExitAt, systemd))) continue;
-    if ((await systemd.list(bindsTo)).every(isUpOrStarting)) ended.push(unit);
-  }
-  const hasClusterStopped = await isInThisBoot((await systemd.unit(waitingTarget)).activeExitAt, systemd);
-  return hasClusterStopped ? [] : ended;
 }

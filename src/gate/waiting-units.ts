@@ -7,7 +7,9 @@ import { settleAll, within } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
+import { isUp } from '../systemd/systemd.ts';
 import { askOnce, unitsBeyondTheBoot, type JobGraph, type QueuedUnit } from './behind-the-gate.ts';
+import { mayBeBound, parkBoundUnits } from './bound-units.ts';
 import { spareFinishedOneshots } from './finished-oneshots.ts';
 import { findNeededUnits, keepNeeded } from './needed-units.ts';
 import { findOwed, startOwed } from './owed.ts';
@@ -16,6 +18,7 @@ import {
   mergeLists,
   readParked,
   readWaited,
+  replaceLines,
   writeList,
   writeParked,
   type ParkedUnit,
@@ -30,7 +33,7 @@ import {
   withEndedStandIn,
   withoutLink,
 } from './stand-ins.ts';
-import { findEndedBoundUnits, isUpOrStarting, parkStoppedJobs } from './stops.ts';
+import { isUpOrStarting, parkStoppedJobs } from './stops.ts';
 import { isOfMuster } from './units.ts';
 
 type WaitingPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
@@ -42,6 +45,8 @@ export class WaitingUnits {
   readonly #ports: WaitingPorts;
   /** All units that have waited in this run. muster-unpark.service empties the saved list even if corosync then fails. */
   #seen: ParkedUnit[] = [];
+  /** The listed units that can run only while a waiting unit has its job. */
+  #bound: string[] = [];
   /** True once the wait has lasted beyond its first seconds. */
   #hasWaited = false;
 
@@ -57,6 +62,7 @@ export class WaitingUnits {
   async load(): Promise<void> {
     const saved = await readParked(this.#ports);
     this.#remember(saved);
+    await this.reviewBoundUnits();
     await this.#watchRemaining(saved);
   }
 
@@ -66,7 +72,7 @@ export class WaitingUnits {
     const ofTheSite = queued.filter(({ unit }) => !isOfMuster(unit) && !sbds.includes(unit));
     const [beyond, bound] = await Promise.all([unitsBeyondTheBoot(graph, ports.systemd), boundUnits(queued, ports)]);
     const found = [...ofTheSite.map(asQueued), ...beyond];
-    const watched = await this.#watch(found.filter(isWatchedWhileWaiting));
+    const watched = await this.#watch([...found, ...bound].filter(isWatchedWhileWaiting));
 
     const saved = await readParked(ports);
     const lines = found.map((line): ParkedUnit => {
@@ -75,6 +81,7 @@ export class WaitingUnits {
       return isWatched ? { ...known, isWatched, wasQueued: true } : known;
     });
     const list = mergeLists(mergeLists(lines, bound), saved);
+    this.#bound = queued.flatMap(({ boundBy }) => boundBy).filter(unit => list.some(line => line.unit === unit));
     this.#remember(list);
     const isSaved = ({ unit, isWatched = false, wasQueued = false }: ParkedUnit): boolean =>
       saved.some(old => old.unit === unit && old.isWatched === isWatched && old.wasQueued === wasQueued);
@@ -84,21 +91,27 @@ export class WaitingUnits {
   }
 
   /** Notes which units have lost their job to a stop. Call this soon after it, so that their next stop shows too. */
-  async reviewStops({ hasStoppedStack = false } = {}): Promise<void> {
+  async reviewStops({ hasStoppedStack = false, isOpening = false } = {}): Promise<void> {
+    await this.reviewBoundUnits({ isOpening });
     if (!this.#seen.some(({ isWatched }) => isWatched)) return;
-    const parked = await parkStoppedJobs(await this.#readAll(), this.#ports, { hasStoppedStack });
-    if (parked.length === 0) return;
-    const update = (line: ParkedUnit): ParkedUnit => parked.find(({ unit }) => unit === line.unit) ?? line;
-    await writeList((await this.#readAll()).map(update), this.#ports);
+    await this.#replace(await parkStoppedJobs(await this.#readAll(), this.#ports, { hasStoppedStack }));
   }
 
-  /** Notes that a unit with BindsTo= has had its start, if somebody has stopped it while the jobs were queued. */
-  async reviewBoundUnits(): Promise<void> {
-    if (!this.#seen.some(({ role, isWatched }) => role === 'needs' && !isWatched)) return;
-    const ended = await findEndedBoundUnits(await readParked(this.#ports), this.#ports.systemd);
-    if (ended.length === 0) return;
-    const mark = (line: ParkedUnit): ParkedUnit => (ended.includes(line.unit) ? { ...line, wasQueued: true } : line);
-    await writeList((await readParked(this.#ports)).map(mark), this.#ports);
+  /** Notes which units with BindsTo= have gone down. That changes no job, so call this at each look at the gate. */
+  async reviewBoundUnits({ isOpening = false } = {}): Promise<void> {
+    if (!this.#seen.some(mayBeBound)) return;
+    await this.#replace(await parkBoundUnits(await this.#readAll(), this.#ports, { isOpening }));
+  }
+
+  /** A bound unit that somebody has started again will stop with the jobs too, so its next stop has to be judged. */
+  async noteRestartedBoundUnits(): Promise<void> {
+    const judged = this.#seen.filter(
+      ({ unit, role, isWatched }) => role === 'needs' && isWatched && this.#bound.includes(unit),
+    );
+    if (judged.length === 0) return;
+    const states = await this.#ports.systemd.list(judged.map(({ unit }) => unit));
+    const running = judged.filter((_, place) => isUp(states[place]));
+    await this.#replace(running.map(line => ({ ...line, isWatched: false, wasQueued: false })));
   }
 
   /**
@@ -118,11 +131,14 @@ export class WaitingUnits {
 
     await this.#noteWait();
     const watched = await readWatched(this.#seen, ports);
-    await linkStandIns(watched, ports);
+    const bound = this.#seen.filter(mayBeBound).map(({ unit }) => unit);
+    await linkStandIns(watched, bound, ports);
     await spareFinishedOneshots(names, ports);
     await keepNeeded(await findNeededUnits(parkable, ports), ports);
     // One of the two steps above may have reloaded systemd already.
     if ((await withoutLink(watched, askOnce(ports.systemd))).length > 0) await ports.systemd.reload().catch(logError);
+    // After parking, a reload stops the bound units.
+    await this.reviewBoundUnits();
     return true;
   }
 
@@ -150,11 +166,20 @@ export class WaitingUnits {
     await startOwed(beyond, all, ports, signal);
     await writeParked([], ports);
     // After a wait, `muster status` needs the stand-ins to tell a stopped unit from one that did not come up.
-    if (all.some(({ isWatched }) => isWatched) && (await readWaited(ports)).length === 0) await endStandIns(all, ports);
+    if (all.some(isWatchedWhileWaiting) && (await readWaited(ports)).length === 0) await endStandIns(all, ports);
   }
 
   async #readAll(): Promise<ParkedUnit[]> {
     return mergeLists(await readParked(this.#ports), this.#seen);
+  }
+
+  async #replace(lines: readonly ParkedUnit[]): Promise<void> {
+    if (lines.length === 0) return;
+    this.#seen = replaceLines(
+      this.#seen,
+      lines.map(line => ({ ...line, wasQueued: true })),
+    );
+    await writeList(replaceLines(await this.#readAll(), lines), this.#ports);
   }
 
   async #noteWait(): Promise<void> {
@@ -174,15 +199,14 @@ export class WaitingUnits {
     return watchUnits(units, known, this.#ports);
   }
 
-  /** Watches what others have listed, and the units with BindsTo= once systemd has stopped them with the cluster. */
+  /** Watches what others have listed, once it is down. */
   async #watchRemaining(saved: readonly ParkedUnit[]): Promise<void> {
     const lines = saved.filter(line => isWatchedWhileWaiting(line) && !line.wasQueued && !line.isWatched);
     if (lines.length === 0) return;
     const states = await this.#ports.systemd.list(lines.map(({ unit }) => unit));
     const running = states.filter(isUpOrStarting).map(({ name }) => name);
-    const down = lines.filter(({ unit }) => !running.includes(unit));
-    // A second parking, as after an isolate, has ended the stand-ins that these units got at the first.
-    await Promise.all(down.map(({ unit }) => startStandIn(unit, this.#ports.systemd)));
+    const known = await readWatched(saved, this.#ports);
+    const down = lines.filter(({ unit }) => !running.includes(unit) && !known.includes(unit));
     const watched = await this.#watch(down);
     const added = down.map(({ unit }) => unit).filter(unit => watched.includes(unit));
     if (added.length === 0) return;

@@ -1,4 +1,5 @@
 /** Finds the units that wait for the cluster, or have waited in vain, for `muster status`. */
+import { judgeBoundUnits } from '../gate/bound-units.ts';
 import { findOwed, hasFailed, isSwitchedOff } from '../gate/owed.ts';
 import { isInThisBoot, readParked, readWaited, type ParkedUnit } from '../gate/parked-list.ts';
 import { findStops } from '../gate/stops.ts';
@@ -47,8 +48,9 @@ export async function inspectWaitingUnits(ports: WaitingPorts): Promise<WaitingV
 
 async function inspectBeforeStart(listed: readonly ParkedUnit[], ports: WaitingPorts): Promise<WaitingView> {
   const others = listed.filter(({ unit }) => !clusterDaemons.includes(unit));
+  const { takenAlong } = await judgeBoundUnits(listed, ports);
   const [{ stopped }, owedLines, states] = await Promise.all([
-    findStops(listed, ports),
+    findStops(listed, ports, takenAlong),
     findOwed(others, ports.systemd),
     ports.systemd.list(others.map(({ unit }) => unit)),
   ]);

@@ -21,6 +21,7 @@ describe.each([
     ['stop db', 'blog needs'],
     ['stop db, start db', 'db shop blog needs'],
     ['stop shop, stop db, start db', 'db blog needs'],
+    ['stop db, stop shop, start db', 'db blog needs'],
     ['start repair', 'db blog needs'],
     ['stop pacemaker', 'db shop blog needs'],
     ['stop needs, stop pacemaker', 'db shop blog'],
@@ -108,4 +109,30 @@ test('a bound unit whose job runs only after parking starts again with the clust
   node.systemctl(20_500, 'stop', agent.name);
   await node.run('up');
   expect(node.world.systemd.activeUnits([agent.name])).toEqual([agent.name]);
+});
+
+test('before systemd 249, a unit that has lost its job to its requirement stays down, and the status names it', async () => {
+  const node = await lateBy(60_000, { enabled });
+  node.world.systemd.version = () => Promise.resolve('239 (239-82.el8)');
+  node.systemctl(10_100, 'stop', db.name);
+  node.systemctl(10_110, 'start', db.name);
+  await node.run('up');
+  expect((await node.run('status')).out).toContain(`systemctl start ${shop.name}`);
+});
+
+test('a stop counts that comes just before muster starts the stand-in again', async () => {
+  const node = await lateBy(60_000, { enabled });
+  const { systemd } = node.world;
+  const startAtOnce = systemd.startAtOnce.bind(systemd);
+  node.at(10_000, () => {
+    systemd.startAtOnce = async unit => {
+      if (unit === standInOf(shop.name)) systemd.administrator.stop(shop.name);
+      await node.ports.clock.sleep(1, new AbortController().signal);
+      return startAtOnce(unit);
+    };
+  });
+  node.systemctl(10_100, 'stop', db.name);
+  node.systemctl(20_000, 'start', db.name);
+  await node.run('up');
+  expect(node.startsOf(shop.name)).toEqual([]);
 });

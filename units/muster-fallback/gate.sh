@@ -4,11 +4,10 @@
 empty_gate() {
   may_park || return 0
   mkdir -p "$folder"
+  gated=$(units_in "$gate" Before | grep -v '\.target$')
   park_stopped_jobs
   park_listed
   park_the_rest
-  # Those stops have reached the stand-in of a unit that refuses a stop of its own.
-  start_stand_ins "$(show_each RefuseManualStop "$last_first" | sed -n 's/ .*=yes$//p')"
   park_stopped_jobs
 }
 
@@ -23,30 +22,31 @@ park_listed() {
   last_first='' lines='' was_waiting=''
   [ -e "$parked" ] || return 0
   if is_active muster-waiting.target; then was_waiting=yes; fi
-  waiting=$(ask systemctl list-jobs --no-legend --full | while read -r _ unit type job_state _; do
-    [ "$type $job_state" != 'start waiting' ] || printf '%s\n' "$unit"
-  done)
+  waiting=$(with_waiting_start)
   while read -r unit words; do
     if has_word "$waiting" "$unit" && ! has_word "$words" beyond; then
       words=${words% queued}
       if ! has_word "$words" own && ! has_word "$words" watched && start_stand_ins "$unit"; then words="$words watched"; fi
-      has_word "$daemons" "$unit" || last_first="$unit $last_first"
+      is_left_for_later "$unit" "$words" || last_first="$unit $last_first"
     fi
     lines="$lines$unit $words
 "
   done <"$parked"
   printf %s "$lines" | save_list
   [ -n "$last_first" ] || return 0
-  # shellcheck disable=SC2086
-  systemctl stop --no-block --job-mode=ignore-dependencies -- $last_first
+  stop_alone "$last_first" || cancel_refusing "$(without "$gated" "$last_first")"
   # A stop of the cluster in this moment has reached the stand-ins through the jobs, but it was not meant for the units.
-  if [ -n "$was_waiting" ] && ! is_active muster-waiting.target; then start_stand_ins "$last_first"; fi
+  if [ -n "$was_waiting" ] && ! is_active muster-waiting.target; then restore_stand_ins "$last_first"; fi
 }
 
-# An ordinary stop also takes the jobs of all units that require the stopped one.
+# The services of the file go after the daemons. muster takes no stop for an order that follows that of a required unit.
+is_left_for_later() { # UNIT WORDS
+  has_word "$daemons" "$1" || { has_word "$2" own && has_word "$gated" "$1"; }
+}
+
+# Takes the jobs right behind the gate and those that need them, and lists what muster has not listed.
 park_the_rest() {
   queued=$(queued_units)
-  gated=$(units_in "$gate" Before | grep -v '\.target$')
   listed=$(cat "$parked" 2>/dev/null)
   stop_gated "$(show_each ActiveState,Job "$gated" | sed -nE '/=active( |$)/d; /Job=[1-9]/ s/ .*//p')"
   for unit in $(printf '%s\n' "$queued" | grep -vxE "$own_units|sbd(_remote)?[.]service"); do
@@ -60,21 +60,30 @@ park_the_rest() {
   true >"$folder/unpark"
 }
 
-# Few calls stand between the tests and the stop, because an instruction that comes in between is lost.
+# No stop here may reach muster-waiting.target, because it would hide an order to stop the cluster in the same moment.
 stop_gated() { # UNITS
-  [ -n "$1" ] && may_park || return 0
-  read_facts "$(show_each ActiveState,Job muster-waiting.target)"
-  is_waiting=
-  if [ "$active_state" = active ] && [ -z "$job_id" ]; then is_waiting=yes; fi
-  # muster may still run, and must not take this stop for an order. It reads the note.
-  [ -z "$is_waiting" ] || echo Infinity >"$folder/no-order"
-  # sbd refuses a stop, but it is part of corosync and goes with it.
+  [ -n "$1" ] || return 0
+  gated_daemons=$(only "$daemons" "$1")
+  needing=$(only "$(with_waiting_start)" "$(without "$1 $listed" "$(units_in "$1" "$passes_stop_to")")")
+  # An ordinary stop also takes the jobs of all units that need the stopped one, so no daemon may be among those.
+  above=$(without "$(reach "$gated_daemons" "$gets_stop_from")" "$needing")
+  was_requested=$(property muster-requested.target ActiveState)
+  may_park || return 0
   # shellcheck disable=SC2086
-  systemctl stop --no-block -- $1 2>/dev/null
-  [ -n "$is_waiting" ] || return 0
-  # The target is ordered before the fallback, whose stop may be waiting for this script.
-  systemctl start --job-mode=ignore-dependencies muster-waiting.target
-  property muster-waiting.target ActiveExitTimestampMonotonic >"$folder/no-order"
+  [ -z "$above" ] || systemctl stop --no-block -- $above 2>/dev/null || cancel_refusing "$above"
+  rest=$(without "$above" "$needing $gated_daemons $1")
+  stop_alone "$rest" || cancel_refusing "$rest"
+  [ "$was_requested" != active ] && is_active muster-requested.target || return 0
+  # Those stops may have cancelled a request that has come just now.
+  # shellcheck disable=SC2086
+  systemctl start --no-block -- $gated_daemons
+}
+
+# Some units refuse a stop, as sbd does. A cancelled job fails those that require it, so they must be gone by now.
+cancel_refusing() { # UNITS
+  for refusing_job in $(show_each Job,RefuseManualStop "$1" | sed -n '/=yes/ s/.* Job=\([1-9][0-9]*\).*/\1/p'); do
+    systemctl cancel "$refusing_job"
+  done
 }
 
 add_to_list() { # UNIT ROLE

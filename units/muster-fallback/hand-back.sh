@@ -47,5 +47,6 @@ remove_stand_ins() {
   rm -f "$folder/watched.$boot"
   # That file lacks the units that an earlier version has parked, and those from before a soft-reboot.
   find "$runtime_units" -name 70-muster.conf -delete 2>/dev/null
-  systemctl stop --no-block "$(stand_ins_of '*')"
+  # The end of a stand-in starts its second one.
+  for _ in first second; do systemctl stop --job-mode=ignore-dependencies "$(stand_ins_of '*')"; done
 }

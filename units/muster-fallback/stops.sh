@@ -40,13 +40,14 @@ find_stops() {
 # Marks the units that have lost their job to a stop as parked. Their stand-ins start again, unless the stop was theirs.
 park_stopped_jobs() {
   [ -e "$parked" ] || return 0
+  park_bound_units
   reached=$(with_ended_stand_in "$(sed -n 's/ .* watched queued$//p' "$parked")")
   jobless=$(show_each InactiveExitTimestampMonotonic "$(those_down "$reached")" | while read -r unit fact; do
     is_in_this_boot "${fact#*=}" || printf '%s\n' "$unit"
   done)
   [ -n "$jobless" ] || return 0
   with_cluster=$(reach "$daemons" "$passes_stop_to")
-  start_stand_ins "$(passed_on_to "$jobless" "$with_cluster")"
+  restore_stand_ins "$(passed_on_to "$jobless" "$with_cluster")"
   while read -r unit role words; do
     if has_word "$jobless" "$unit"; then
       words=${words% queued}
@@ -56,26 +57,83 @@ park_stopped_jobs() {
   done <"$parked" | save_list
 }
 
-# Prints those of the units whose stop was meant for the cluster or for a dependency.
+# Marks the units with BindsTo= that have gone down as watched. src/gate/bound-units.ts explains the rules.
+park_bound_units() {
+  unjudged=$(listed_with 'needs( queued)?' | grep -xFf "$folder/watched.$boot" 2>/dev/null) || return 0
+  for bound in $(those_down "$unjudged"); do
+    if has_job "$(stand_ins_of "$bound")"; then continue; fi
+    if [ -n "$(with_ended_stand_in "$bound")" ] && ! has_own_stop "$bound"; then restore_stand_ins "$bound"; fi
+    while read -r unit words; do
+      [ "$unit" != "$bound" ] || words='needs watched'
+      printf '%s %s\n' "$unit" "$words"
+    done <"$parked" | save_list
+  done
+}
+
+has_own_stop() { # BOUND_UNIT
+  with_cluster=$(reach "$daemons" "$passes_stop_to")
+  has_stopped_before_bound_target "$1" || had_its_jobs "$1" "$with_cluster" || return 1
+  [ -z "$(passed_on_to "$1" "$with_cluster")" ]
+}
+
+has_stopped_before_bound_target() { # BOUND_UNIT
+  stopped_at=$(property "$(stand_ins_of "$1")" ActiveExitTimestampMonotonic)
+  [ "${stopped_at:-0}" != 0 ] && ! was_down_at "$(stand_ins_of "bound-like-$1")" "$stopped_at"
+}
+
+had_its_jobs() { # BOUND_UNIT THOSE_THAT_STOP_WITH_THE_CLUSTER
+  has_job "$gate" && [ -z "$(listed_with 'own( enabled)?')" ] || return 1
+  [ -z "$(those_down "$(units_in "$1" BindsTo)")" ] || [ -n "$(source_down_at 0 "$@")" ]
+}
+
+# The second test finds a stop that has come between the first one and the start.
+restore_stand_ins() { # UNITS
+  restored=$(without "$(with_second_stop "$1")" "$1")
+  start_stand_ins "$restored"
+  stop_alone "$(stand_ins_of "$(with_second_stop "$restored")")"
+}
+
+# One name that is too long would fail the query for all of them.
+second_stand_ins_of() { # UNITS
+  stand_ins_of "$(stand_ins_of "$1")" | grep -vE '.{256}'
+}
+
+with_second_stop() { # UNITS
+  show_each "$fact_names" "$(second_stand_ins_of "$1")" | while read -r second facts; do
+    read_facts "$facts"
+    [ "$active_state" = inactive ] && [ -z "$job_id" ] && [ "$active_exit" != 0 ] || continue
+    unit=${second#*@*@}
+    unit=${unit%.target.target}
+    stopped_at=$active_exit
+    read_facts "$(show_each "$fact_names" "$unit")"
+    if [ "$active_state" != deactivating ] && [ "$stopped_at" -gt "$inactive_enter" ]; then printf '%s\n' "$unit"; fi
+  done
+}
+
+# Prints those of the units whose stop was meant for the cluster, or provably only for a dependency.
 passed_on_to() { # UNITS THOSE_THAT_STOP_WITH_THE_CLUSTER
-  watched=$(watched_units)
   for unit in $1; do
     stopped_at=$(property "$(stand_ins_of "$unit")" ActiveExitTimestampMonotonic)
-    if has_word "$2" "$unit" && was_down_at muster-waiting.target "$stopped_at"; then
-      printf '%s\n' "$unit"
-      continue
-    fi
-    for source in $(without "$(reach "$unit" "$passes_stop_to")" "$(reach "$unit" "$gets_stop_from")"); do
-      has_word "$watched" "$source" || continue
-      if was_down_at "$(stand_ins_of "$source")" "$stopped_at"; then printf '%s\n' "$unit"; fi
-    done
+    case $(source_down_at "$stopped_at" "$unit" "$2") in
+      cluster) printf '%s\n' "$unit" ;;
+      dependency) second=$(second_stand_ins_of "$unit") && is_active "$second" && printf '%s\n' "$unit" ;;
+    esac
+  done
+}
+
+# Prints `cluster`, `dependency` or nothing. The time 0 stands for any time of this boot.
+source_down_at() { # TIME UNIT THOSE_THAT_STOP_WITH_THE_CLUSTER
+  if has_word "$3" "$2" && was_down_at muster-waiting.target "$1"; then echo cluster && return; fi
+  watched=$(watched_units)
+  for source in $(without "$(reach "$2" "$passes_stop_to")" "$(reach "$2" "$gets_stop_from")"); do
+    if has_word "$watched" "$source" && was_down_at "$(stand_ins_of "$source")" "$1"; then echo dependency && return; fi
   done
 }
 
 was_down_at() { # TARGET TIME
   read_facts "$(show_each "$fact_names" "$1")"
   if [ "${2:-0}" = 0 ]; then
-    [ "$active_state" != active ] || is_in_this_boot "$active_exit"
+    [ "$active_state" != active ] || [ -n "$job_id" ] || is_in_this_boot "$active_exit"
     return
   fi
   if [ "$active_exit" -le "$2" ]; then

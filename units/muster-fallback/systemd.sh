@@ -114,6 +114,17 @@ queued_units() {
   ask systemctl list-jobs --no-legend --full | while read -r _ unit _; do printf '%s\n' "$unit"; done
 }
 
+with_waiting_start() {
+  ask systemctl list-jobs --no-legend --full | while read -r _ unit type job_state _; do
+    [ "$type $job_state" != 'start waiting' ] || printf '%s\n' "$unit"
+  done
+}
+
+stop_alone() { # UNITS
+  # shellcheck disable=SC2086
+  [ -z "$1" ] || systemctl stop --no-block --job-mode=ignore-dependencies -- $1 2>/dev/null
+}
+
 wait_until() { # SECONDS COMMAND...
   left=$1
   shift

@@ -15,3 +15,7 @@ without() { # UNWANTED WORDS
   done
   printf '%s\n' "${kept# }"
 }
+
+only() { # WANTED WORDS
+  without "$(without "$1" "$2")" "$2"
+}

@@ -2,7 +2,7 @@
 import { bootLink, enabledMark } from '../../../src/gate/enabled.ts';
 import { readParked } from '../../../src/gate/parked-list.ts';
 import type { Sign } from '../../../src/gate/signs-of-life.ts';
-import { standInOf } from '../../../src/gate/stand-ins.ts';
+import { secondStandInOf, standInOf } from '../../../src/gate/stand-ins.ts';
 import { bootTarget, bootUnit, gateUnit, requestedTarget, unparkUnit, waitingTarget } from '../../../src/gate/units.ts';
 import { clusterDaemons, corosync, pacemaker, pcsd } from '../../../src/cluster/units.ts';
 import type { Trigger } from '../../../src/engine/event.ts';
@@ -85,7 +85,12 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
       { name: bootUnit, ...never, initially: 'starting', wants: [waitingTarget] },
       { name: multiUser, initially: 'starting', wants: [gateUnit, ...names], after: [gateUnit, ...waitedFor] },
       ...enabled,
-      ...[...enabled, ...units].map(({ name }) => ({ name: standInOf(name), partOf: [name] })),
+      ...[...enabled, ...units].map(({ name }) => ({
+        name: standInOf(name),
+        partOf: [name],
+        after: [secondStandInOf(name)],
+      })),
+      ...enabled.map(({ name }) => ({ name: secondStandInOf(name), partOf: [name] })),
       ...units,
     ],
     system: {
@@ -113,6 +118,17 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
   }
   await clock.advance(0);
   pid = (await systemd.details(bootUnit)).service?.mainPid ?? 0;
+
+  // The virtual systemd knows no OnSuccess=. The order between the stand-ins keeps it from forgetting the second one.
+  for (const standIn of enabled.map(({ name }) => standInOf(name))) {
+    let wasActive = false;
+    const note = (isActive: boolean): void => {
+      const next = /^OnSuccess=(.*)/m.exec(tree.text(`/run/systemd/system/${standIn}.d/70-muster.conf`) ?? '')?.[1];
+      if (wasActive && !isActive && next !== undefined) systemd.administrator.start(next);
+      wasActive = isActive;
+    };
+    systemd.watch(standIn, ({ activeState }) => note(activeState === 'active'), new AbortController().signal);
+  }
 
   const reload = systemd.reload.bind(systemd);
   systemd.reload = () => {

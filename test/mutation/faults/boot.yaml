@@ -37,8 +37,8 @@ src/gate/parking.ts:
     becomes: ''
   parking-forgets-earlier:
     means: a second parking forgets the units of the first
-    code: writeParked(mergeLists(listed, earlier), ports)
-    becomes: writeParked(listed, ports)
+    code: mergeLists(listed, earlier)
+    becomes: listed
 
 src/gate/owed.ts:
   test: test/gate/parking.test.ts
@@ -60,7 +60,7 @@ src/gate/stops.ts:
     becomes: if (true) return
   cluster-stop-costs-start:
     means: a unit stays down because a stop of the cluster has taken its job
-    code: await Promise.all(passedOn.map(unit => startStandIn(unit, ports.systemd)));
+    code: await Promise.all(passedOn.map(unit => restoreStandIn(unit, ports.systemd)));
     becomes: ''
 
 src/gate/signs-of-life.ts:

@@ -31,7 +31,8 @@ export const newerDirectives: Readonly<Record<string, { readonly since: number; 
     without: 'systemd sends SIGTERM when the time is up, and muster starts again',
   },
   ActivationPolicy: { since: 248, without: 'nothing is missing, because muster only reads it in files of networkd' },
-  OnSuccess: { since: 249, without: 'nothing is missing, because docs/install.md only advises against it' },
+  OnSuccess: { since: 249, without: 'a unit gets no second stand-in, and docs/install.md states the price' },
+  OnSuccessJobMode: { since: 249, without: 'nothing is missing, because muster writes it only with OnSuccess=' },
   Upholds: { since: 249, without: 'nothing is missing, because docs/design.md only says why muster does not use it' },
 };
 
@@ -54,7 +55,7 @@ export const commands: Readonly<Record<string, readonly string[]>> = {
     -p -t -1 -b -e -k -u --boot --dmesg --grep --identifier --lines --list-boots --no-pager --output --quiet --since --unit --until --vacuum-size
   `),
   systemctl: words(`
-    cat daemon-reload disable edit emergency enable is-active is-enabled is-failed is-system-running isolate kill list-dependencies list-jobs
+    cancel cat daemon-reload disable edit emergency enable is-active is-enabled is-failed is-system-running isolate kill list-dependencies list-jobs
     list-sockets list-unit-files mask reboot reenable rescue reset-failed restart set-default show start status stop try-restart unmask
     -p -s --after --all --before --failed --force --full --job-mode --kill-who --no-block --no-legend --now --property --quiet --reverse --root --runtime
     --signal --user --value --version

@@ -1,4 +1,5 @@
 import { compareBesideEnable } from '../lab/support/beside-enable/compare.ts';
+import { passedOnStopLives } from '../lab/support/beside-enable/passed-on-stop-events.ts';
 import { waitingUnitLives } from '../lab/support/beside-enable/waiting-unit-events.ts';
 
-compareBesideEnable(waitingUnitLives);
+compareBesideEnable([...waitingUnitLives, ...passedOnStopLives]);

@@ -16,6 +16,7 @@ import {
   musterExits,
   opening,
   parkedNode,
+  stopAlone,
   waitingNode,
   wantedTarget,
 } from './support/scenes.ts';
@@ -104,11 +105,7 @@ describe('the cluster stays down', () => {
   test('in a waiting boot too, because the jobs go before the gate opens', () => {
     const node = waitingNode();
     node.environment['MUSTER_HOLDS'] = 'always';
-    expect(fallBack(node).orders).toEqual([
-      `stop --no-block -- ${corosync} pacemaker.service`,
-      `start --job-mode=ignore-dependencies ${waitingTarget}`,
-      opening,
-    ]);
+    expect(fallBack(node).orders).toEqual([stopAlone(...daemons), opening]);
     expect(node.lines(listPath)).toEqual(daemonLines);
   });
 });

@@ -2,17 +2,9 @@
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { standInOf } from '../../../src/gate/stand-ins.ts';
-import {
-  bootTarget,
-  fallbackUnit,
-  gateUnit,
-  isOfMuster,
-  noOrderNote,
-  requestedTarget,
-  waitingTarget,
-} from '../../../src/gate/units.ts';
+import { bootTarget, fallbackUnit, gateUnit, isOfMuster, requestedTarget } from '../../../src/gate/units.ts';
 import { corosync, pacemaker, qdevice } from '../../../src/cluster/units.ts';
-import type { Machine, Properties } from './support/machine.ts';
+import type { Machine } from './support/machine.ts';
 import {
   active,
   daemonLines,
@@ -20,6 +12,7 @@ import {
   inactive,
   listPath,
   queued,
+  stopAlone,
   sysinitId,
   unparkMark,
   waitingNode,
@@ -62,7 +55,7 @@ test.each<[string, (node: Machine) => void]>([
 ])('the daemons are parked if %s', (_, prepare) => {
   const node = waitingNode();
   prepare(node);
-  expect(node.run('gate-ended').orders).toContain(`stop --no-block -- ${corosync} ${pacemaker}`);
+  expect(node.run('gate-ended').orders).toContain(stopAlone(corosync, pacemaker));
   expect(node.lines(listPath)).toEqual(daemonLines);
 });
 
@@ -73,8 +66,7 @@ test('listed jobs go last first and before the daemons, except those that run or
     `start --job-mode=ignore-dependencies ${standInOf(escapedMount)}`,
     `start --job-mode=ignore-dependencies ${standInOf('b.service')}`,
     `stop --no-block --job-mode=ignore-dependencies -- b.service ${escapedMount}`,
-    `stop --no-block -- ${corosync} ${pacemaker}`,
-    `start --job-mode=ignore-dependencies ${waitingTarget}`,
+    stopAlone(corosync, pacemaker),
   ]);
   expect(node.lines(listPath)).toEqual([
     ...daemonLines,
@@ -120,26 +112,32 @@ test('a running service behind the gate is not stopped', () => {
   const node = waitingNode();
   node.set('agent.service', { ...active, ...queued });
   node.set(gateUnit, { Before: `agent.service ${corosync} ${pacemaker}` });
+  expect(node.run('gate-ended').orders).toEqual([stopAlone(corosync, pacemaker)]);
+});
+
+test('an ordinary stop goes only to units that cannot pass it on to a daemon', () => {
+  const node = waitingNode();
+  for (const unit of ['app.service', 'ring.service']) node.set(unit, queued);
+  node.set(corosync, { Requires: 'ring.service', ConsistsOf: 'ring.service app.service' });
   expect(node.run('gate-ended').orders).toEqual([
-    `stop --no-block -- ${corosync} ${pacemaker}`,
-    `start --job-mode=ignore-dependencies ${waitingTarget}`,
+    'stop --no-block -- app.service',
+    stopAlone('ring.service', corosync, pacemaker),
   ]);
 });
 
-test('muster learns that this stop of the daemons was no order', () => {
-  const node = waitingNode();
-  node.run('gate-ended');
-  expect(node.read(noOrderNote)).toBe('100000000\n');
+test('a service of the file goes after the daemons, and then the job of a unit that refuses a stop is cancelled', () => {
+  const node = waitingNode('early.service own');
+  node.set('sbd.service', { Job: '33', RefuseManualStop: 'yes' });
+  node.set(gateUnit, { Before: `early.service sbd.service ${corosync} ${pacemaker}` });
+  const { calls } = node.run('gate-ended');
+  const changes = calls
+    .map(({ command }) => command.replace('systemctl ', ''))
+    .filter(text => /^(stop|cancel)/.test(text));
+  expect(changes).toEqual([stopAlone(corosync, pacemaker, 'early.service', 'sbd.service'), 'cancel 33']);
 });
 
-test.each<[string, Properties]>([
-  ['is done', inactive],
-  ['is still queued', { ...queued, JobType: 'stop' }],
-])('an order to stop that %s stays in force', (_, target) => {
+test('a request for the cluster in the moment of parking is made again', () => {
   const node = waitingNode();
-  node.set(waitingTarget, target);
-  expect([node.run('gate-ended').orders, node.has(noOrderNote)]).toEqual([
-    [`stop --no-block -- ${corosync} ${pacemaker}`],
-    false,
-  ]);
+  node.set(corosync, { StartedMeanwhile: requestedTarget });
+  expect(node.run('gate-ended').started).toEqual([corosync, pacemaker]);
 });

@@ -76,7 +76,8 @@ test.each<[string, string[]]>([
   expect(startCopy(node, unparkUnit)?.started).toEqual(['app.service']);
   clusterRuns(node);
   const orders = startCopy(node, catchUpUnit)?.orders;
-  expect([leftInRun(node), orders]).toEqual([[], ['stop --no-block parked-by-muster@*.target', 'daemon-reload']]);
+  const endStandIns = 'stop --job-mode=ignore-dependencies parked-by-muster@*.target';
+  expect([leftInRun(node), orders]).toEqual([[], [endStandIns, endStandIns, 'daemon-reload']]);
 });
 
 test.each<[string, (node: Machine) => void]>([

@@ -1,15 +1,16 @@
 /** muster and its fallback both decide which waiting units start with the cluster. Each case here runs on both. */
 import { describe, expect, test } from 'vitest';
+import { parkBoundUnits } from '../../../src/gate/bound-units.ts';
 import { startOwed } from '../../../src/gate/owed.ts';
 import { mergeLists, readParked } from '../../../src/gate/parked-list.ts';
-import { firstStopTarget, standInOf } from '../../../src/gate/stand-ins.ts';
+import { boundTargetOf, firstStopTarget, secondStandInOf, standInOf } from '../../../src/gate/stand-ins.ts';
 import { parkStoppedJobs } from '../../../src/gate/stops.ts';
-import { waitingTarget } from '../../../src/gate/units.ts';
+import { gateUnit, waitingTarget } from '../../../src/gate/units.ts';
 import { corosync, pacemaker } from '../../../src/cluster/units.ts';
 import { systemdOf, showUnits, type Facts, type Units } from './support/both-sides.ts';
 import type { Machine } from './support/machine.ts';
 import { filesOf } from './support/muster-side.ts';
-import { parkedNode, sysinitId } from './support/scenes.ts';
+import { daemonLines, list, parkedNode, sysinitId } from './support/scenes.ts';
 import type { Ports } from '../../../src/ports.ts';
 
 const [app, db, disk] = ['my\\x2dapp.service', 'db.service', 'srv.mount'];
@@ -23,6 +24,9 @@ const downBetween = (activeExitAt: number, activeEnterAt: number): Facts => ({ .
 const needsDb: Facts = { ...wanted, requires: [db] };
 const needsCluster: Facts = { ...wanted, requires: [pacemaker] };
 const clusterStop: Units = { ...stopOf(app), [waitingTarget]: { activeExitAt: 19 } };
+const noSecondStop: Units = { [secondStandInOf(app)]: up };
+const secondStop: Units = { [secondStandInOf(app)]: { activeExitAt: 25 } };
+const dbRunsAgain: Units = { ...stopOf(app), [standInOf(db)]: downBetween(19, 30) };
 const softReboot: Units = { 'sysinit.target': { ...up, inactiveEnterAt: 10 } };
 const twoClusterStops = (firstAt: number): Units => ({
   ...stopOf(app),
@@ -132,18 +136,65 @@ const queued: readonly Case[] = [
   ['was stopped in a later wait', 'stays down', needsCluster, { ...stopOf(app), [waitingTarget]: downBetween(10, 15) }],
   ['was stopped beside the cluster', 'stays down', wanted, { ...stopOf(app), [waitingTarget]: { activeExitAt: 19 } }],
   ['was stopped with its requirement', 'stays down', needsDb, { ...stopOf(app), ...stopOf(db, 19) }],
+  ['was stopped with a unit that runs again', 'starts', needsDb, { ...dbRunsAgain, ...noSecondStop }],
   [
-    'was stopped with a unit that runs again',
-    'starts',
+    'was stopped before that unit',
+    'stays down',
     needsDb,
-    { ...stopOf(app), [standInOf(db)]: downBetween(19, 30) },
+    { ...stopOf(app), ...noSecondStop, [standInOf(db)]: downBetween(21, 30) },
   ],
-  ['was stopped before that unit', 'stays down', needsDb, { ...stopOf(app), [standInOf(db)]: downBetween(21, 30) }],
+  ['was stopped after that unit', 'stays down', needsDb, { ...dbRunsAgain, ...secondStop }],
+  ['may have been stopped after that unit', 'stays down', needsDb, dbRunsAgain],
+  ['was stopped after the cluster', 'stays down', needsCluster, { ...clusterStop, ...secondStop }],
 ];
 
-function nodeWith(words: string): Machine {
+const hasRunBound: Facts = { ...ended, activeEnterAt: 6, bindsTo: [pacemaker] };
+const gateIsShut: Units = { ...stopOf(app), [gateUnit]: job, [pacemaker]: job };
+const jobIsLost: Units = { ...gateIsShut, [pacemaker]: {} };
+const stopsTwice: Units = { ...jobIsLost, ...clusterStop, ...secondStop };
+
+const bound: readonly Case[] = [
+  ['was stopped while the boot waits', 'stays down', hasRunBound, gateIsShut],
+  ['has ended without a stop', 'starts', hasRunBound, { ...gateIsShut, [standInOf(app)]: up }],
+  ['has stopped because a job has failed', 'starts', hasRunBound, jobIsLost],
+  ['was stopped with the cluster', 'starts', hasRunBound, { ...jobIsLost, ...clusterStop }],
+  ['was stopped with a cluster that is requested again', 'starts', hasRunBound, { ...gateIsShut, ...clusterStop }],
+  [
+    'was stopped before the cluster',
+    'stays down',
+    hasRunBound,
+    { ...jobIsLost, [waitingTarget]: { activeExitAt: 21 } },
+  ],
+  ['was stopped after the cluster', 'stays down', hasRunBound, stopsTwice],
+  [
+    'was still stopping at the stop of the second daemon',
+    'starts',
+    { ...hasRunBound, inactiveEnterAt: 26 },
+    stopsTwice,
+  ],
+  ['has stopped since the gate has opened', 'starts', hasRunBound, stopOf(app)],
+];
+
+const boundAndParked: readonly Case[] = [
+  ['parking has stopped', 'starts', hasRunBound, gateIsShut],
+  ['has run on, and was stopped', 'stays down', hasRunBound, { ...stopOf(app), [boundTargetOf(app)]: up }],
+  ['a reload has stopped', 'starts', hasRunBound, { ...stopOf(app), [boundTargetOf(app)]: { activeExitAt: 19 } }],
+  [
+    'was stopped before a reload',
+    'stays down',
+    hasRunBound,
+    { ...stopOf(app), [boundTargetOf(app)]: { activeExitAt: 21 } },
+  ],
+  ['has stopped at an unknown time', 'starts', hasRunBound, { ...stopOf(app, 0), [boundTargetOf(app)]: up }],
+  ['was stopped a second time', 'stays down', hasRunBound, { ...gateIsShut, ...secondStop }],
+];
+
+function nodeWith(words: string, areDaemonsQueued = false): Machine {
   const node = parkedNode(`${app} ${words}`);
-  node.write(`/run/muster/watched.${sysinitId}`, `${db}\n${disk}\n`);
+  if (areDaemonsQueued) list(node, [...daemonLines.map(line => `${line} queued`), `${app} ${words}`]);
+  node.write(`/run/muster/watched.${sysinitId}`, `${app}\n${db}\n${disk}\n`);
+  // The script then requests the units even in the cases in which pacemaker has no job.
+  node.set('pacemaker_remote.service', { Job: '21' });
   return node;
 }
 
@@ -163,7 +214,7 @@ async function decideInMuster(node: Machine, units: Units): Promise<Outcome> {
   };
   const ports = { files: filesOf(node), systemd } as unknown as Ports;
   const saved = await readParked(ports);
-  const listed = mergeLists(await parkStoppedJobs(saved, ports), saved);
+  const listed = mergeLists([...(await parkBoundUnits(saved, ports)), ...(await parkStoppedJobs(saved, ports))], saved);
   await startOwed(listed, listed, ports, new AbortController().signal);
   return outcome;
 }
@@ -171,10 +222,12 @@ async function decideInMuster(node: Machine, units: Units): Promise<Outcome> {
 describe.each([
   { kind: 'a parked unit', words: 'follows enabled watched', cases: parked },
   { kind: 'a unit with a job of the boot', words: 'follows enabled watched queued', cases: queued },
-])('$kind', ({ words, cases }) => {
+  { kind: 'a bound unit', words: 'needs', cases: bound, areDaemonsQueued: true },
+  { kind: 'a unit that is bound to a parked one', words: 'needs', cases: boundAndParked },
+])('$kind', ({ words, cases, areDaemonsQueued }) => {
   test.for(cases)('that %s: %s', async ([, outcome, facts, others]) => {
     const units = { ...usual, [app]: facts, ...others };
-    const node = nodeWith(words);
+    const node = nodeWith(words, areDaemonsQueued);
     expect(await decideInMuster(node, units), 'muster').toBe(outcome);
     expect(decideInShell(node, units), 'the fallback').toBe(outcome);
   });

@@ -30,6 +30,8 @@ const defaults = {
   StateChangeTimestampMonotonic: 0,
   InactiveExitTimestampMonotonic: 0,
   RefuseManualStop: 'no',
+  /** No property of systemd. Somebody starts that unit in the moment in which this one is stopped. */
+  StartedMeanwhile: '',
   FragmentPath: '',
   Type: 'simple',
   After: '',

@@ -25,6 +25,9 @@ export const ended: Properties = {
 };
 export const opening = `stop --no-block --job-mode=ignore-dependencies ${bootTarget} ${gateUnit}`;
 
+export const stopAlone = (...units: string[]): string =>
+  `stop --no-block --job-mode=ignore-dependencies -- ${units.join(' ')}`;
+
 export function list(node: Machine, lines: readonly string[]): void {
   node.write(listPath, lines.map(line => `${line}\n`).join(''));
 }

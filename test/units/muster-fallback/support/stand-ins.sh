@@ -38,6 +38,8 @@ _start() { # UNIT
 
 _stop() { # UNIT
   _load "$1"
+  [ "$RefuseManualStop" = no ] || return 4
+  [ -z "$StartedMeanwhile" ] || _start "$StartedMeanwhile"
   [ "$ActiveState" != active ] || _change "$1" "ActiveExitTimestampMonotonic=$((100 + _second))000000"
   _change "$1" 'ActiveState=inactive Job= MainPID=0'
   case $_options in *ignore-dependencies*) return 0 ;; esac
@@ -71,7 +73,11 @@ systemctl() {
       done
       ;;
     cat) cat "$MUSTER_FALLBACK_ROOT/etc/systemd/system/${_units# }" 2>/dev/null ;;
-    start | stop) for _unit in $_units; do "_$_verb" "$_unit"; done ;;
+    start | stop)
+      _status=0
+      for _unit in $_units; do "_$_verb" "$_unit" || _status=$?; done
+      return "$_status"
+      ;;
     is-active)
       for _unit in $_units; do
         _load "$_unit"
@@ -79,7 +85,7 @@ systemctl() {
       done
       return 3
       ;;
-    reset-failed | daemon-reload) ;;
+    cancel | reset-failed | daemon-reload) ;;
     *) _unknown "systemctl $_verb" ;;
   esac
 }

@@ -1,5 +1,4 @@
 /** Which units start with a late cluster: a stop wins, no oneshot runs twice, and a unit that stays down is named. */
-import { expect } from 'vitest';
 import { standInOf } from '../../../../../src/gate/stand-ins.ts';
 import { bootHasEnded, bootWaits, phases, type Phase } from '../boot-phases.ts';
 import { cluster } from '../site.ts';
@@ -17,21 +16,16 @@ import {
 } from './life.ts';
 import { bootInto, configFor } from './phase-steps.ts';
 import { oneshot, runsOnlyOnce, unitFiles, usesClusterAfter } from './unit-texts.ts';
-
-const until = (condition: string): string => `until ${condition}; do sleep 0.2; done`;
-const afterCluster = (...lines: string[]): string => oneshot({ unit: ['After=pacemaker.service', ...lines] });
-const musterHasEnded = withMuster(until('! systemctl -q is-active muster-fallback'));
-const withEnable =
-  (...words: string[]): Step =>
-  async (node, way) =>
-    way === 'enable' && (await node.systemctl(...words));
-
-function statusSays(text: string | RegExp, ...options: string[]): Check {
-  return async muster =>
-    expect((await muster.muster(['status', ...options])).stdout.replaceAll(/\s+/g, ' ')).toMatch(text);
-}
-const warnsOfNoUnit: Check = async muster =>
-  expect((await muster.muster(['status', '--check'])).stdout).not.toContain('did not come up');
+import {
+  afterCluster,
+  beforeSystemd249,
+  killMuster,
+  musterHasEnded,
+  statusSays,
+  until,
+  warnsOfNoUnit,
+  withEnable,
+} from './waiting-unit-steps.ts';
 
 function stopsIn(phase: Phase): Life {
   const waits = [
@@ -66,14 +60,18 @@ function stopsIn(phase: Phase): Life {
       ),
       event(
         'a requirement that runs again frees only the unit that nobody has stopped',
-        ['systemctl stop till; systemctl stop db; systemctl start db', withEnable('start', 'shop')],
+        [
+          'systemctl stop till; systemctl stop db; systemctl start db',
+          withEnable('start', 'shop'),
+          ...(phase === bootWaits ? [beforeSystemd249('systemctl start --no-block shop')] : []),
+        ],
         startInOrder('pacemaker', 'shop'),
       ),
-      event('stops while muster restarts', [withMuster('systemctl kill -s KILL muster'), 'systemctl stop app db']),
+      event('stops while muster restarts', [killMuster, 'systemctl stop app db']),
       event(
         'a stop of a unit and then of the cluster, which no muster sees, and a start by hand',
         [
-          withMuster('systemctl kill -s KILL muster'),
+          killMuster,
           'systemctl stop app; systemctl stop pacemaker corosync',
           musterHasEnded,
           'systemctl start pacemaker',
@@ -201,4 +199,10 @@ const stuckMuster: Life = {
   ],
 };
 
-export const waitingUnitLives: readonly Life[] = [...phases.map(stopsIn), failedUnits, oneshots, stuckMuster];
+export const waitingUnitLives: readonly Life[] = [
+  ...phases.map(stopsIn),
+
+  failedUnits,
+  oneshots,
+  stuckMuster,
+];
