@@ -147,7 +147,7 @@ export class StopOrders implements Disposable {
     const note = await this.#context.ports.files.read(noOrderNote).catch(logError);
     if (note === undefined) return -Infinity;
     if (/^\d+\n/.test(note)) return Number(note) / 1000;
-    // The fallback notes no time until it has parked the jobs. A script that was killed must not silence later stops.
+    // The fallback of 0.4.0 notes no time until it has parked the jobs. A killed script must not silence later stops.
     return mayBeParking ? Infinity : -Infinity;
   }
 

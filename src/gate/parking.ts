@@ -30,7 +30,7 @@ export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): P
       if (line?.isWatched && hasLostJob(line.unit)) return line;
       return { ...queued, isWatched: queued.role !== 'own' && (await startStandIn(queued.unit, systemd)) };
     });
-  const listed = [...(await Promise.all(watching)), ...(await boundUnits(units, ports, { orStarting: true }))];
+  const listed = [...(await Promise.all(watching)), ...(await boundUnits(units, ports))];
 
   // Record the units on disk before removing their jobs, so that they can still be requested if muster is killed in
   // between.
@@ -63,17 +63,10 @@ export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): P
   return listed;
 }
 
-/**
- * Returns the running units that systemd stops when these units lose their jobs. `orStarting` adds those that it stops
- * as soon as they have started.
- */
-export async function boundUnits(
-  units: readonly QueuedUnit[],
-  { systemd }: ParkingPorts,
-  { orStarting = false } = {},
-): Promise<ParkedUnit[]> {
+/** Returns the running or starting units that systemd stops when these units lose their jobs. */
+export async function boundUnits(units: readonly QueuedUnit[], { systemd }: ParkingPorts): Promise<ParkedUnit[]> {
   const bound = await systemd.list([...new Set(units.flatMap(({ boundBy }) => boundBy))]);
-  const starting = orStarting ? bound.filter(unit => !isUp(unit) && (startIsQueued(unit) || restartIsDue(unit))) : [];
+  const starting = bound.filter(unit => !isUp(unit) && (startIsQueued(unit) || restartIsDue(unit)));
   const details = await Promise.all(starting.map(({ name }) => systemd.details(name)));
   // A oneshot that ends by itself must not run twice.
   const lasting = details.filter(({ service }) => service?.type !== 'oneshot' || service.remainAfterExit);

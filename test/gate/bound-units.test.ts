@@ -6,8 +6,8 @@ import { lateBy, needs } from './support/boot.ts';
 
 const agent: VirtualUnit = { name: 'agent.service', type: 'simple', bindsTo: [needs.name] };
 
-test('a stop of a bound unit outlasts a stop of the cluster, and the status names the unit', async () => {
-  const node = await lateBy(60_000, { enabled: [needs, agent] });
+test.each([0, 2000])('a stop of a bound unit that takes %i ms to start outlasts a stop of the cluster', async takes => {
+  const node = await lateBy(60_000, { enabled: [needs, { ...agent, type: 'notify', starts: [{ takes }] }] });
   node.systemctl(10_100, 'stop', agent.name);
   node.systemctl(10_110, 'stop', pacemaker);
   await node.run('up');

@@ -33,7 +33,8 @@ const tiedSite = {
   'till.service': afterCluster('Requires=db.service'),
   'app.service': needsCluster,
   'agent.service': needsCluster,
-  'exporter.service': boundTo('pacemaker.service'),
+  // This one is still starting when muster lists it.
+  'exporter.service': oneshot({ unit: ['BindsTo=pacemaker.service'], start: 'sleep 2' }),
   'probe.service': boundTo('pacemaker.service'),
   'nfs.service': afterCluster('Requires=mountd.service', 'After=mountd.service'),
   'mountd.service': boundTo('nfs.service'),
