@@ -5,7 +5,8 @@
 import type { Ports } from '../ports.ts';
 import { isInactive, isUp, restartIsDue, startIsQueued } from '../systemd/systemd.ts';
 import { jobsBehindTheGate, unitsBehindTheGate, type QueuedUnit, type Services } from './behind-the-gate.ts';
-import { mergeLists, readParked, writeParked, type ParkedUnit } from './parked-list.ts';
+import { parkBoundUnits } from './bound-units.ts';
+import { mergeLists, readParked, replaceLines, writeParked, type ParkedUnit } from './parked-list.ts';
 import { startStandIn } from './stand-ins.ts';
 import { bootTarget, bootUnit, gateUnit, waitingTarget } from './units.ts';
 
@@ -29,12 +30,13 @@ export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): P
       if (line?.isWatched && hasLostJob(line.unit)) return line;
       return { ...queued, isWatched: queued.role !== 'own' && (await startStandIn(queued.unit, systemd)) };
     });
-  const listed = [...(await Promise.all(watching)), ...(await boundUnits(units, ports, { orStarting: true }))];
+  const listed = [...(await Promise.all(watching)), ...(await boundUnits(units, ports))];
 
   // Record the units on disk before removing their jobs, so that they can still be requested if muster is killed in
   // between.
   const earlier = (await readParked(ports)).filter(old => !units.some(({ unit }) => unit === old.unit));
-  await writeParked(mergeLists(listed, earlier), ports);
+  const ended = await parkBoundUnits(known, ports);
+  await writeParked(replaceLines(mergeLists(listed, earlier), ended), ports);
 
   // Remove the jobs in reverse start order, because systemd runs a job as soon as the job that it waits for is gone.
   const cancelLast: number[] = [];
@@ -61,17 +63,10 @@ export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): P
   return listed;
 }
 
-/**
- * Returns the running units that systemd stops when these units lose their jobs. `orStarting` adds those that it stops
- * as soon as they have started.
- */
-export async function boundUnits(
-  units: readonly QueuedUnit[],
-  { systemd }: ParkingPorts,
-  { orStarting = false } = {},
-): Promise<ParkedUnit[]> {
+/** Returns the running or starting units that systemd stops when these units lose their jobs. */
+export async function boundUnits(units: readonly QueuedUnit[], { systemd }: ParkingPorts): Promise<ParkedUnit[]> {
   const bound = await systemd.list([...new Set(units.flatMap(({ boundBy }) => boundBy))]);
-  const starting = orStarting ? bound.filter(unit => !isUp(unit) && (startIsQueued(unit) || restartIsDue(unit))) : [];
+  const starting = bound.filter(unit => !isUp(unit) && (startIsQueued(unit) || restartIsDue(unit)));
   const details = await Promise.all(starting.map(({ name }) => systemd.details(name)));
   // A oneshot that ends by itself must not run twice.
   const lasting = details.filter(({ service }) => service?.type !== 'oneshot' || service.remainAfterExit);
