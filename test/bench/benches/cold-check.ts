@@ -8,11 +8,11 @@ import { addStorage, cpuOfCheck, installMuster } from '../support/cluster-node.t
 const cpu = 'cpu';
 const config = 'version: 1\nservices: [corosync, pacemaker]\nprerequisites: [storage.service]\n';
 
-/** Six agents and a unit. Two simple agents stand for a database and a web server, which the lab lacks. */
+/** Six agents and a unit. Two simple agents stand for a database and a web server. */
 const createResources = `pcs cluster cib /root/new.xml
 add() { pcs -f /root/new.xml resource create "$@"; }
-add data ocf:heartbeat:Filesystem device=tmpfs directory=/srv/data fstype=tmpfs --group app
-add link ocf:heartbeat:symlink link=/srv/current target=/srv/data --group app
+add data ocf:heartbeat:Filesystem device=/media directory=/mnt fstype=none options=bind --group app
+add link ocf:heartbeat:symlink link=/srv/current target=/mnt --group app
 add vip ocf:heartbeat:IPaddr2 ip=10.77.0.100 cidr_netmask=24 --group app
 add db ocf:heartbeat:Delay startdelay=0 stopdelay=0 mondelay=0 --group app
 add web ocf:heartbeat:Dummy --group app
@@ -30,11 +30,14 @@ export const coldCheck: Bench = {
       await addStorage(member, 0);
       await installMuster(member, true, config);
       await member.write('/etc/systemd/system/shop.service', '[Service]\nExecStart=sleep infinity\n');
+      // The Filesystem agent requires this program, which a container lacks.
+      await member.write('/usr/sbin/modprobe', '#!/bin/sh\nexit 1\n', 0o755);
       await member.boot();
     }
     for (const member of lab.nodes) await awaitBootRun(member);
     const node = lab.node('n1');
     await sh(node, createResources);
+    await sh(node, '/usr/local/sbin/muster status --check');
 
     const without = (caches: string) => async () => {
       await sh(node, `cd /run/muster; rm -f ${caches}`);
