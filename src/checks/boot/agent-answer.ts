@@ -84,8 +84,9 @@ async function judgeCommand(command: string, resource: Resource, node: BootNode)
   return earlier.flatMap(pathParameters).length > 0 ? comesLater(resource.id) : doubtOf(resource, fault);
 }
 
+/** The library of apache, VirtualDomain and others adds a fixed sentence after the agent's own reason. */
 function exitReasonIn(output: string): string | undefined {
-  return output.match(/(?<=ocf-exit-reason:).+/g)?.at(-1);
+  return output.match(/(?<=ocf-exit-reason:)(?!environment is invalid,).+/g)?.at(-1);
 }
 
 const ofPacemaker = /^(crm_resource:|Operation validate|\(\w+\)\s|error: Could not connect)|_validate-all_0/;

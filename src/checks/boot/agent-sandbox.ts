@@ -31,6 +31,8 @@ ln -s /bin/true /run/bin/chown`;
 
 const asNobody = [
   'setpriv --reuid=65534 --regid=65534 --clear-groups --no-new-privs',
+  // Before glibc 2.33, `test -r` would otherwise ignore the right to read.
+  '--securebits=+no_setuid_fixup',
   '--inh-caps=+dac_read_search --ambient-caps=+dac_read_search',
 ].join(' ');
 

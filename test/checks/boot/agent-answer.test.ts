@@ -19,6 +19,7 @@ const prints = (stderr: string, exitCode = 5): Setup => validates({ exitCode, st
 const says = (reason: string, exitCode = 5): Setup => prints(`ocf-exit-reason:${reason}\nmore words`, exitCode);
 const lacks = (command: string): Setup => says(`Setup problem: couldn't find command: ${command}`);
 const naming = (path: string): Setup => site(fs + primitive('app', 'ocf:lab:Service', { path }));
+const ofLibrary = 'ocf-exit-reason:environment is invalid, resource considered stopped';
 const ofPacemaker = `crm_resource: Error performing operation: Not installed
 Operation validate for app (ocf:lab:Service) returned 5 (not installed)
 (open) \terror: no bus at /usr/bus
@@ -36,6 +37,8 @@ it.each<Row>([
   ['is silent', 'unknown', prints(ofPacemaker)],
   ['is silent, with a file on shared storage', 'limit', prints(ofPacemaker), naming('/srv/app')],
   ['logs a missing file', missing, prints(`no /srv/x\n10:00 ERROR: /usr/bin/app fehlt\n${ofPacemaker}`)],
+  ['names a missing file before its library speaks', missing, says(`no /etc/vm.xml\n${ofLibrary}`)],
+  ['names a shared file before its library speaks', 'limit', says(`no /srv/vm.xml\n${ofLibrary}`)],
   ['gives two reasons', missing, says('no /srv/x\nocf-exit-reason:no /opt/app')],
   ...['"', "'", '`', '‘', '(', '='].map((sign): Row => [
     `puts ${sign} before a path`,

@@ -15,6 +15,7 @@ it.each([
   ['protects the log files', 'remount,bind,ro /var/log'],
   ['gives up root', '--reuid=65534 --regid=65534 --clear-groups --no-new-privs'],
   ['keeps only the right to read', '--inh-caps=+dac_read_search --ambient-caps=+dac_read_search env'],
+  ['lets test -r see that right', '--securebits=+no_setuid_fixup'],
   ['puts its stubs first', 'PATH="/run/bin:$PATH" "$@" >&2'],
   ['ends with muster', /trap '' PIPE; while .* echo; .* kill -KILL \$job\) &\nwait \$job$/],
 ])('%s', (_, part) => {
