@@ -1,5 +1,6 @@
 /** Checks whether this node could run its resources after a reboot, when Pacemaker probes each of them again. */
 import { cibPath, unitsOfResource, type Resource } from '../../cluster/cib.ts';
+import { pacemakerRemote } from '../../cluster/units.ts';
 import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import { cachedDaily } from '../../outlook/daily-cache.ts';
@@ -22,8 +23,8 @@ import { judgeAnswer, notInstalledAlarm } from './agent-answer.ts';
 import { agentPaths, isUsableAgent } from './agent-files.ts';
 import { hasSandboxFailed, inSandbox } from './agent-sandbox.ts';
 import type { BootNode } from './boot-node.ts';
-import { comesLater, comesWithResource, pathParameters, predecessorsOf } from './missing-paths.ts';
-import { clusterOf, resourcesForThisNode, softenInStandby } from './placement.ts';
+import { comesLater, comesWithResource, pathParameters } from './missing-paths.ts';
+import { clusterOf, predecessorsOf, resourcesForThisNode, softenUnlessReliedOn } from './placement.ts';
 
 const workers = 4;
 const mostResourcesPerAgent = 4;
@@ -33,6 +34,9 @@ const agentShare = 0.6;
 class InterruptedError extends Error {}
 
 export async function checkAgents(node: BootNode): Promise<Outcome> {
+  if (node.lastDaemon === pacemakerRemote && (await node.cib()) === undefined)
+    return passedWithLimit('the resources, because a remote node has no copy of the CIB');
+
   const deadline = node.ports.clock.now() + node.patience;
   // The checks of units cover systemd's class, and the connection to a remote node is built into Pacemaker.
   const resources = (await resourcesForThisNode(node)).filter(
@@ -72,7 +76,7 @@ async function judgeMissingAgent(resource: Resource, node: BootNode): Promise<Ou
   if (await comesWithResource(usual, id, node)) return comesLater(id);
   const remedy = `install ${unit ?? usual}, as on the other nodes`;
   const finding = notInstalledAlarm(resource, 'the agent is missing or not executable', remedy);
-  return softenInStandby(failed(finding), node);
+  return softenUnlessReliedOn(failed(finding), id, node);
 }
 
 async function validateAll(resources: readonly Resource[], deadline: Milliseconds, node: BootNode): Promise<Outcome[]> {
@@ -98,7 +102,7 @@ async function validateDaily(resource: Resource, deadline: Milliseconds, node: B
   try {
     const outcome = await cachedDaily(question, node, () => validate(resource, deadline, node));
     if (outcome === undefined) return noAnswer(`the agent of ${id} (${agent}) has not answered in time`);
-    return await softenInStandby(outcome, node);
+    return await softenUnlessReliedOn(outcome, id, node);
   } catch (error) {
     if (!(error instanceof InterruptedError)) throw error;
     return unfinished(`not checked: the software of ${id} (${error.message})`);

@@ -1,5 +1,5 @@
 /** Judges a file that a resource lacks here. A passive node cannot see what earlier resources will bring. */
-import { unitsOfResource, type Cib, type Resource } from '../../cluster/cib.ts';
+import { unitsOfResource, type Resource } from '../../cluster/cib.ts';
 import { askCrmMon, withoutNumber, type CrmView } from '../../cluster/crm-mon.ts';
 import { readService } from '../cluster/needs/dependencies.ts';
 import { findNeeds } from '../cluster/needs/find-needs.ts';
@@ -8,7 +8,7 @@ import { collect } from '../node-facts.ts';
 import { cannotKnow, failed, passedWithLimit, type Outcome } from '../outcome.ts';
 import type { Judged } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
-import { clusterOf } from './placement.ts';
+import { clusterOf, predecessorsOf } from './placement.ts';
 import { resolvePath, tracePath } from './resolve-path.ts';
 import { providersOf } from './shared-storage.ts';
 
@@ -63,15 +63,6 @@ async function pathsNamedBy(resource: Resource, node: BootNode): Promise<string[
 /** Returns the resources that start before this one, and do not run here now. */
 export async function absentPredecessors(id: string, node: BootNode): Promise<Resource[]> {
   return notRunningHere(predecessorsOf(id, await node.cib()), node);
-}
-
-export function predecessorsOf(id: string, cib: Cib | undefined): Resource[] {
-  const { resources = [], startsBefore = [] } = cib ?? {};
-  const found = new Set([id]);
-  for (const later of found) {
-    for (const [earlier, followers] of startsBefore) if (followers.includes(later)) found.add(earlier);
-  }
-  return resources.filter(resource => resource.id !== id && found.has(resource.id));
 }
 
 async function notRunningHere(resources: readonly Resource[], node: BootNode): Promise<Resource[]> {

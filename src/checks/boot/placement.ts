@@ -1,8 +1,9 @@
 /** Works out which resources this node and its peers may have to run. */
-import type { Resource } from '../../cluster/cib.ts';
+import type { Cib, Resource } from '../../cluster/cib.ts';
 import type { CrmNode } from '../../cluster/crm-mon.ts';
 import { askScene, type LocalScene } from '../cluster/resources/ask-scene.ts';
 import { isInStandby } from '../cluster/resources/cluster-wide.ts';
+import { barringFailure } from '../cluster/resources/exclusions.ts';
 import type { WholeResource } from '../cluster/resources/resource-list.ts';
 import { primariesOf, type Scene } from '../cluster/resources/scene.ts';
 import { isMeantFor } from '../cluster/resources/share.ts';
@@ -38,12 +39,31 @@ export async function isNeededHere({ resource }: NeededUnit, node: BootNode): Pr
   return resource === undefined || (await resourcesForThisNode(node)).some(({ id }) => id === resource);
 }
 
-/** Turns an alarm into a doubt in standby and while the cluster is down, because a node that only votes lacks software. */
-export async function softenInStandby(outcome: Outcome, node: BootNode): Promise<Outcome> {
+/** Turns the alarm about a resource into a doubt, unless the cluster relies on this node to run it. */
+export async function softenUnlessReliedOn(outcome: Outcome, id: string, node: BootNode): Promise<Outcome> {
   if (outcome.status !== 'failed') return outcome;
   const cluster = await clusterOf(node);
-  if (cluster?.scene.hosts.some(host => host.name === cluster.name && !isInStandby(host))) return outcome;
+  if (cluster && isReliedOn(id, cluster)) return outcome;
   return combine(outcome.results.filter(isFinding).map(({ message }) => cannotKnow(message)));
+}
+
+function isReliedOn(id: string, { scene, name }: LocalScene): boolean {
+  // A node that only votes stays in standby, and lacks the software.
+  if (scene.hosts.every(host => host.name !== name || isInStandby(host))) return false;
+
+  // A resource that is down after a failure has its own warning, and must not block every reboot.
+  const [resource] = scene.byName.get(id) ?? [];
+  if (!resource?.runsNowhere) return true;
+  return scene.hosts.every(host => barringFailure(resource, host, scene) === undefined);
+}
+
+export function predecessorsOf(id: string, cib: Cib | undefined): Resource[] {
+  const { resources = [], startsBefore = [] } = cib ?? {};
+  const found = new Set([id]);
+  for (const later of found) {
+    for (const [earlier, followers] of startsBefore) if (followers.includes(later)) found.add(earlier);
+  }
+  return resources.filter(resource => resource.id !== id && found.has(resource.id));
 }
 
 export async function mayRunOnPeer({ id }: Resource, node: BootNode): Promise<boolean> {

@@ -11,7 +11,7 @@ import { alarm } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
 import { judgeMissingPath } from './missing-paths.ts';
 import { readUnit, requirementsOf, type NeededUnit } from './needed-units.ts';
-import { isNeededHere, softenInStandby } from './placement.ts';
+import { isNeededHere, softenUnlessReliedOn } from './placement.ts';
 import { isMountPoint, resolvePath } from './resolve-path.ts';
 import { providerOf } from './shared-storage.ts';
 
@@ -54,5 +54,5 @@ export async function judgeUndefinedMount({ unit, mount }: RequiredMount, node: 
   if (await providerOf(path, node)) return passed;
   if (!(await isNeededHere(unit, node))) return notApplicable;
   if (await isMountPoint(path, node)) return cannotKnow(message);
-  return softenInStandby(await judgeMissingPath(path, unit.resource, finding, node), node);
+  return softenUnlessReliedOn(await judgeMissingPath(path, unit.resource, finding, node), unit.resource, node);
 }

@@ -11,11 +11,20 @@ import { isBelow, type Provided } from '../cluster-provides.ts';
 import { providedOn } from '../cluster/needs/cluster-owned.ts';
 import { readMount } from '../cluster/needs/mounts.ts';
 import { collect, type NodeFacts } from '../node-facts.ts';
-import { cannotKnow, combine, failed, notApplicable, passed, passedWith, type Outcome } from '../outcome.ts';
+import {
+  cannotKnow,
+  combine,
+  failed,
+  notApplicable,
+  passed,
+  passedWith,
+  passedWithLimit,
+  type Outcome,
+} from '../outcome.ts';
 import { alarm, harmsPeers, withoutEffect, type Judged } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
 import { unitPaths } from './needed-units.ts';
-import { mayRunOnPeer } from './placement.ts';
+import { mayRunOnPeer, predecessorsOf, resourcesForThisNode } from './placement.ts';
 import { resolvePath, tracePath } from './resolve-path.ts';
 
 /** Returns the resources that provide a device, link or folder on the way to the path. */
@@ -87,9 +96,17 @@ async function checkFileSystem(resource: Resource, node: BootNode): Promise<Outc
     const finding = findingOf(resource, `mount ${mount.path}`, remedy);
     // The mount fails if its device comes only with the cluster, as with DRBD.
     const device = deviceOf(mount.source);
-    return device && (await providerOf(device, node)) ? unproved(finding) : proved(finding, resource, node);
+    return device && (await comesWithCluster(device, resource, node))
+      ? unproved(finding)
+      : proved(finding, resource, node);
   }
   return passed;
+}
+
+/** A disk that a resource attaches has a name such as /dev/sdb, which no parameter shows. */
+async function comesWithCluster(device: string, { id }: Resource, node: BootNode): Promise<boolean> {
+  if (await providerOf(device, node)) return true;
+  return predecessorsOf(id, await node.cib()).some(({ agent }) => /:(iscsi|openstack-cinder-volume)$/.test(agent));
 }
 
 function mountUnits(node: BootNode): Promise<Mount[]> {
@@ -140,10 +157,10 @@ async function judgeAutoactivation(group: string, resource: Resource, node: Boot
   const vgs = (field: string) => ['vgs', '--readonly', '--foreign', '--noheadings', '-o', field, group];
   const disks = await askOwner(vgs('pv_name'), node);
   const disk = /\/dev\/\S+/.exec(disks.stdout)?.[0];
+  if (disk === undefined && disks.exitCode === notFound) return judgeUnseenGroup(group, resource, node);
+  if (disk === undefined) return cannotKnow(`vgs names no disk of ${group}: ${firstLineOf(disks)}`);
   // The boot cannot activate a group whose disk comes only with the cluster, as with DRBD.
-  if (disk === undefined)
-    return disks.exitCode === notFound ? passed : cannotKnow(`vgs names no disk of ${group}: ${firstLineOf(disks)}`);
-  if (await providerOf(disk, node)) return passed;
+  if (await comesWithCluster(disk, resource, node)) return passed;
 
   // Before LVM 2.03.12 a group has no switch of its own, and the field is unknown.
   const { exitCode, stdout, stderr } = await askOwner(vgs('vg_autoactivation'), node);
@@ -158,6 +175,14 @@ async function judgeAutoactivation(group: string, resource: Resource, node: Boot
   // LVM refuses a group with the system id of a peer, and the peer takes that over during an orderly reboot.
   const message = `after a crash, the boot may activate the volume group ${group} of the resource ${resource.id}`;
   return passedWith({ ...withoutEffect(finding), message });
+}
+
+/** A filter or the devices file may hide the disk. The agent cannot tell, because LVM needs root. */
+async function judgeUnseenGroup(group: string, { id }: Resource, node: BootNode): Promise<Outcome> {
+  if (!(await resourcesForThisNode(node)).some(resource => resource.id === id)) return notApplicable;
+  const mayComeLater = predecessorsOf(id, await node.cib()).some(({ agent }) => !/:IPaddr2?$/.test(agent));
+  if (mayComeLater) return passedWithLimit(`the disk of ${id}, which may come with another resource`);
+  return cannotKnow(`${id} needs the volume group ${group}, which LVM does not see here`);
 }
 
 async function isLeftOutOfLists(group: string, node: BootNode): Promise<boolean> {

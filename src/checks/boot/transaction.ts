@@ -7,7 +7,7 @@ import { cannotKnow, combine, failed, notApplicable, passed, type Outcome } from
 import { alarm, type Judged } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
 import { neededUnits, type NeededUnit } from './needed-units.ts';
-import { isNeededHere, softenInStandby } from './placement.ts';
+import { isNeededHere, softenUnlessReliedOn } from './placement.ts';
 import { judgeUndefinedMount, undefinedMounts } from './required-mounts.ts';
 
 const script = [
@@ -64,7 +64,7 @@ async function judgeRefusal(unit: NeededUnit, lines: readonly string[], node: Bo
 
 async function unitAlarm(unit: NeededUnit, finding: Judged, node: BootNode): Promise<Outcome> {
   if (unit.resource === undefined) return failed(finding);
-  return (await isNeededHere(unit, node)) ? softenInStandby(failed(finding), node) : notApplicable;
+  return (await isNeededHere(unit, node)) ? softenUnlessReliedOn(failed(finding), unit.resource, node) : notApplicable;
 }
 
 /** Matches the units that the cluster may need without naming them. */

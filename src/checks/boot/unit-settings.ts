@@ -11,7 +11,7 @@ import { alarm } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
 import { judgeMissingPath } from './missing-paths.ts';
 import { isExecutable, isPlainPath, neededUnits, startCommandsOf, type NeededUnit } from './needed-units.ts';
-import { isNeededHere, softenInStandby } from './placement.ts';
+import { isNeededHere, softenUnlessReliedOn } from './placement.ts';
 import { resolvePath } from './resolve-path.ts';
 import { providerOf } from './shared-storage.ts';
 import { vitalServices } from './starter.ts';
@@ -42,7 +42,7 @@ async function judgeFault({ words, path }: Fault, unit: NeededUnit, node: BootNo
   const finding = alarm('would-not-start', message, remedy, effect);
   if (resource !== undefined) {
     const outcome = path === undefined ? failed(finding) : await judgeMissingPath(path, resource, finding, node);
-    return softenInStandby(outcome, node);
+    return softenUnlessReliedOn(outcome, resource, node);
   }
 
   if (path !== undefined && (await providerOf(path, node))) return passed;

@@ -123,3 +123,8 @@ it('ends an alarm as soon as the agent is content', async () => {
   expect(await verdictOn(monitored, validates({ exitCode: 5, stderr: 'no /opt/app' }))).toBe('resource-not-installed');
   expect(await verdictOn(monitored)).toBe('starts');
 });
+
+it('states that it cannot check the resources of a remote node', async () => {
+  const { limits } = await nextBootOf({ file: 'services: [pacemaker_remote]' });
+  expect(limits).toEqual(['the resources, because a remote node has no copy of the CIB']);
+});

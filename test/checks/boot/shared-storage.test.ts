@@ -9,6 +9,7 @@ const fstab = (line: string): Setup => file('/etc/fstab', line);
 const noauto = fstab('/dev/sdb /srv xfs noauto');
 const mountUnit = unitFile('[Mount]\nWhat=/dev/sdb', 'mnt.mount');
 const wantedBy = (name: string): Setup => ({ enabled: [name], units: { [name]: { wants: ['srv.mount'] } } });
+const login = primitive('login', 'ocf:heartbeat:iscsi', { target: 'iqn.a' });
 const drbd = primitive('drbd', 'ocf:linbit:drbd', { drbd_resource: 'r0' });
 
 it.each<Row>([
@@ -33,6 +34,7 @@ it.each<Row>([
   ['an enabled mount unit', harms, mountUnit, { enabled: ['mnt.mount'] }],
   ['a disabled mount unit', 'starts', mountUnit],
   ['a line for a device of the cluster', 'unknown', site(drbd + fs), fstab('/dev/drbd0 /srv xfs nofail')],
+  ['a line for a disk that the cluster logs in to', 'unknown', site(login + fs), fstab('/dev/sdb /srv xfs nofail')],
   ['no peer that may run it', 'unknown', site(fs, avoiding('fs', 'n2')), fstab('/dev/sdb /srv xfs nofail')],
   ['a clone', 'starts', site(fs, { resources: clone('both', fs) }), fstab('/dev/sdb /srv xfs nofail')],
   [
@@ -53,6 +55,7 @@ const vgs = (field: string, stdout: string, exitCode = 0): Setup => ({
 const list = (name: string, stdout = ''): Setup => ({
   commands: { [`lvmconfig activation/${name}`]: { stdout, exitCode: stdout ? 0 : 5 } },
 });
+const unseen = vgs('pv_name', '', 5);
 const lvm = together(
   site(volumes()),
   file('/etc/lvm/lvm.conf'),
@@ -76,7 +79,13 @@ it.each<Row>([
   ['no autoactivation', 'starts', vgs('vg_autoactivation', '')],
   ['an old LVM', harms, vgs('vg_autoactivation', 'Unrecognised field', 5)],
   ['an error about its switch', 'unknown', vgs('vg_autoactivation', 'error', 5)],
-  ['no disk here', 'starts', vgs('pv_name', '', 5)],
+  ['no disk here', 'unknown', unseen],
+  ['no disk here, after an address', 'unknown', unseen, site(primitive('ip', 'ocf:heartbeat:IPaddr2') + volumes())],
+  ['no disk here, after DRBD', 'limit', unseen, site(drbd + volumes())],
+  ['no disk on a node that it avoids', 'starts', unseen, site(volumes(), avoiding('vg', 'n1'))],
+  ['a disk that the cluster logs in to', 'starts', site(login + volumes())],
+  ['a login for later resources', harms, site(volumes() + login)],
+  ['a disk of OpenStack', 'starts', site(primitive('disk', 'ocf:heartbeat:openstack-cinder-volume') + volumes())],
   ['an error about its disks', 'unknown', vgs('pv_name', '', 3)],
   ['a disk of the cluster', 'starts', site(drbd + volumes()), vgs('pv_name', '/dev/drbd0')],
 ])('a volume group with %s: %s', async (_, verdict, ...setups) => {
