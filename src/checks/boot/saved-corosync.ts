@@ -175,16 +175,10 @@ const derivedKeys = /\.(bindnetaddr|mcastaddr|watchdog_timeout)$/;
 /** Returns the keys that differ, and of which muster cannot tell what they do to a start. */
 function unjudgedDifferences(saved: Settings, running: Settings): string[] {
   const keys = new Set([...saved.keys(), ...[...running.keys()].filter(key => !derivedKeys.test(key))]);
-  if (isUsualToken(saved.get('totem.token'))) keys.delete('totem.token');
   const differing = [...keys].filter(
     key => saved.get(key) !== running.get(key) && !judgedKeys.some(judged => judged.test(key)),
   );
   return describeNodes(saved) === describeNodes(running) ? differing : [...differing, 'nodelist'];
-}
-
-/** Nodes with different tokens join, and vendors advise values in this range. */
-function isUsualToken(token = '3000'): boolean {
-  return Number(token) >= 1000 && Number(token) <= 30_000;
 }
 
 /** The address of a node with a name and an id is compared by what it resolves to, so only its presence counts here. */

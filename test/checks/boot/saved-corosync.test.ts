@@ -12,7 +12,7 @@ const inTotem = (line: string): Setup => edit('secauth: on', `secauth: on\n${lin
 const alone = 'would-not-join';
 
 it.each<[string, string, Setup]>([
-  ['a comment and another token', 'starts', inTotem('# slow\n\ttoken: 9000')],
+  ['a comment', 'starts', inTotem('# slow')],
   [
     'the defaults written out',
     'starts',
@@ -58,10 +58,8 @@ const judged =
 it.each<[string, RegExp, Setup]>([
   ['keys that are judged', /^passed/, inTotem(judged)],
   ['other sections', /^passed/, appended('logging {\ndebug: on\n}\nuidgid {\nuid: 1\n}\nresources {\na: 1\n}')],
-  ['the shortest usual token', /^passed/, inTotem('token: 1000')],
-  ['the longest', /^passed/, inTotem('token: 30000')],
-  ['a shorter one', /in totem.token$/, inTotem('token: 999')],
-  ['a longer one', /in totem.token$/, inTotem('token: 30001')],
+  ['a token that is only saved', /^cannot-know.*in totem.token$/, inTotem('token: 5000')],
+  ['a reloaded token', /^passed/, { ...inTotem('token: 5000'), commands: afterReload('totem.token (u32) = 5000') }],
   ['an MTU', /^cannot-know.*in totem.netmtu$/, inTotem('netmtu: 100')],
   ['a key outside of its section', /in totem.netmtu$/, appended('totem.netmtu: 100')],
   ['a priority', /in system.priority$/, appended('system {\npriority: high\n}')],
