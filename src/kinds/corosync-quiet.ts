@@ -10,8 +10,8 @@ import type { CommandResult } from '../ports.ts';
 export const notInstalled = 99;
 
 /**
- * The rest of /run stays, because names resolve through it. A log file that corosync could not open stays too, so that
- * it still refuses that. With `to_stderr: no`, the error would be nowhere.
+ * The rest of /run stays, because names resolve through it. corosync reads a copy of its file with a private log, but a
+ * log that it could not open stays, so that it still refuses that. With `to_stderr: no`, the error would be nowhere.
  */
 const script = String.raw`
 cover() { mount -n "$@" || exit 125; }
@@ -20,18 +20,17 @@ cover -t tmpfs tmpfs /dev/shm
 for socket in /dev/log /run/systemd/journal/socket; do
   if [ -S $socket ]; then cover --bind /dev/null $socket; fi
 done
+logs=
 while [ "$1" != -- ]; do
-  folder=$(dirname "$1")
-  if [ -e "$1" ]; then
-    if [ -f "$1" ] && [ -w "$1" ]; then cover --bind /dev/null "$1"; fi
-  elif [ -d "$folder" ] && [ -w "$folder" ]; then
-    case $folder in /var/log*) cover -t tmpfs tmpfs "$folder"; esac
-  fi
+  if [ -e "$1" ]; then [ -f "$1" ] && [ -w "$1" ]; else [ -w "$(dirname "$1")/" ]; fi && logs="$logs<$1>"
   shift
 done
 shift
-if grep -qs 'to_stderr:[[:blank:]]*no' "$conf"; then
-  sed 's/to_stderr:[[:blank:]]*no/to_stderr: yes/' "$conf" >/dev/shm/conf || exit 125
+if [ -f "$conf" ]; then
+  logs=$logs LC_ALL=C awk '
+    { path = $0; sub(/[ \t\r]+$/, "", path) }
+    sub(/^[ \t]*logfile[ \t]*:[ \t]*/, "", path) && index(ENVIRON["logs"], "<" path ">") { $0 = "logfile: /dev/shm/log" }
+    { sub(/to_stderr:[ \t]*no/, "to_stderr: yes"); print }' <"$conf" >/dev/shm/conf || exit 125
   cover --bind /dev/shm/conf "$conf"
 fi
 command -v "$1" >/dev/null || exit ${notInstalled}
