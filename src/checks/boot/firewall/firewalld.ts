@@ -49,10 +49,10 @@ async function listZones(ask: Ask): Promise<string[]> {
 
 const nameOf = (zone: string): string => zone.replace(/\s.*/s, '');
 
-/** Finds a service or a port beside those of the ring that somebody has opened without `--permanent`. */
+/** Finds a service, port or rich rule beside those of the ring that somebody has opened without `--permanent`. */
 async function findUnsaved(saved: Ask, running: Ask): Promise<string | undefined> {
   const openings = (zone: string): string[] =>
-    [...listIn(zone, 'services'), ...listIn(zone, 'ports')]
+    [...listIn(zone, 'services'), ...listIn(zone, 'ports'), ...(zone.match(/\brule .* accept\b/g) ?? [])]
       .filter(name => name !== 'high-availability' && !name.endsWith('/udp'))
       .map(name => `${name} of the zone ${nameOf(zone)}`);
   const [then, now] = await Promise.all([listZones(saved), listZones(running)]);

@@ -41,6 +41,13 @@ it.each<[string, string, Setup]>([
   ['no default zone', 'cannot-know', saved(zone('dmz', 'services: ssh'))],
   ['a service less than now', 'cannot-know', saved(open, closed)],
   ['a TCP port less than now', 'cannot-know', saved(open, zone('public', 'ports: 80/tcp'))],
+  [
+    'a rich rule less than now',
+    'cannot-know',
+    saved(open, zone('public', 'rule port port="7789" protocol="tcp" accept')),
+  ],
+  ['a ban less than now', 'passed', saved(open, zone('public', 'rule source address="10.9.9.9" reject'))],
+  ['no such service, for knet', 'cannot-know', merged(saved(zone('public', 'services:')), knet)],
   ['the service in place of its port', 'passed', saved(open, zone('public', 'ports: 5405/udp'))],
   ['the service, while firewalld is stopped', 'cannot-know', { ...saved(open), units: stopped }],
   ['no such service, while firewalld is stopped', blocks, { ...saved(closed, closed), units: stopped }],
