@@ -28,12 +28,14 @@ export const cmapCommand = [
 export function runningSettings(node: Node): Promise<Settings | undefined> {
   return node.once('cmap', async () => {
     if (!node.services.includes(corosync) || !isUp(await node.unit(corosync))) return undefined;
-    // corosync 2 has the members under a longer key.
-    const text = (await outputOf(cmapCommand, node)).replaceAll('totem.pg.mrp.srp.members', 'members');
-    return new Map(
-      [...text.matchAll(/^(\S+) \(\w+\) = (.*)$/gm)].map(([, key = '', value = '']) => [key, value.trim()]),
-    );
+    return parseCmap(await outputOf(cmapCommand, node));
   });
+}
+
+export function parseCmap(output: string): Settings {
+  // corosync 2 has the members under a longer key.
+  const lines = output.replaceAll('totem.pg.mrp.srp.members', 'members').matchAll(/^(\S+) \(\w+\) = (.*)$/gm);
+  return new Map([...lines].map(([, key = '', value = '']) => [key, value.trim()]));
 }
 
 export interface Member {

@@ -6,7 +6,7 @@ import type { Milliseconds } from '../../lib/duration.ts';
 import { joinNames, mostNamed } from '../../lib/text.ts';
 import type { Obstacle } from '../../messages/findings.ts';
 import type { Ports } from '../../ports.ts';
-import { joinedIds, nameOf, nodeSetting, type Settings } from '../boot/running-corosync.ts';
+import { joinedIds, nameOf, nodeSetting, parseCmap, type Settings } from '../boot/running-corosync.ts';
 import { nothing } from './obstacles.ts';
 import type { Examined } from './resources/examine.ts';
 
@@ -74,9 +74,7 @@ async function readMap(args: readonly string[], { commands }: Ports, signal: Abo
     maxOutput: 4 * 1024 * 1024,
   });
   if (exitCode !== 0) throw new Error('corosync-cmapctl gave no answer');
-  // corosync 2 has the members under a longer key.
-  const lines = stdout.replaceAll('totem.pg.mrp.srp.members', 'members').matchAll(/^(\S+) \(\w+\) = (.*)$/gm);
-  return new Map([...lines].map(([, key = '', value = '']) => [key, value]));
+  return parseCmap(stdout);
 }
 
 function describe({ ring, peers }: DeadRing): Obstacle {
