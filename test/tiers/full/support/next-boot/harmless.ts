@@ -122,6 +122,7 @@ systemctl daemon-reload`,
     script: `sed -i 's/bind,nofail/bind,nofail,nodev,nosuid/' /etc/fstab
 systemctl daemon-reload`,
   },
+  // The node comes back, but the alarm is right, because the resource is then active on both nodes.
   {
     title: 'fstab mounts the folder of a resource',
     says: 'boot-takes-storage',

@@ -69,7 +69,8 @@ export function testChanges(manager: Manager, harmful: readonly Change[], harmle
     ];
     expect(said, JSON.stringify(ofPlan)).toContain(change.says ?? 'starts');
     // On a busy machine, monitoring may not get all its answers in time.
-    if (!ofStatus?.unknown.join().includes('no answer within')) expect(ofStatus?.outcome).toBe(ofPlan.outcome);
+    const hasTimedOut = ofStatus?.unfinished ?? ofStatus?.unknown.join().includes('has not answered in time');
+    if (!hasTimedOut) expect(ofStatus?.outcome).toBe(ofPlan.outcome);
     expect(cameBack).toBe(harmless.includes(change));
   });
 }
