@@ -26,6 +26,21 @@ export function mayHaveHadHelp(entry: ReportedPrerequisite, run: Report): boolea
   return wasHalted(run) || waitedInBoot(entry, run) + unrecorded > longestUnattendedWait;
 }
 
+/** A boot with a broken network waits for its servers before corosync starts, and so sees its peers after the repair. */
+export function describeServerWait(run: Report): string | undefined {
+  const late = run.prerequisites.filter(mayNeedServer).find(row => row.state === 'met' && mayHaveHadHelp(row, run));
+  return late && describeDelay(late);
+}
+
+function mayNeedServer({ kind, text }: ReportedPrerequisite): boolean {
+  const isLocal = /[ /](localhost|127\.[\d.]+|\[::1\])([:/]|$)/.test(text);
+  return ['tcp', 'http', 'ping', 'resolve', 'iscsi', 'mount'].includes(kind) && !isLocal;
+}
+
+function describeDelay({ name }: ReportedPrerequisite): string {
+  return `got ${name} only after more than ${formatDuration(longestUnattendedWait)}`;
+}
+
 export function isOfArea({ kind, text }: ReportedPrerequisite, area: Area): boolean {
   if (['all', 'any', 'atLeast'].includes(kind)) return true;
   if (area === 'network') return ['corosync-config', 'address', 'route', 'link', 'peers'].includes(kind);
@@ -50,8 +65,7 @@ function isIntervention(event: Report['events'][number]): boolean {
 function describeWait(area: Area, run: Report): string | undefined {
   for (const entry of run.prerequisites.filter(row => isOfArea(row, area))) {
     if (entry.state !== 'met') return `did not get ${entry.name}`;
-    if (mayHaveHadHelp(entry, run))
-      return `got ${entry.name} only after more than ${formatDuration(longestUnattendedWait)}`;
+    if (mayHaveHadHelp(entry, run)) return describeDelay(entry);
   }
   return undefined;
 }

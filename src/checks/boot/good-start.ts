@@ -20,7 +20,7 @@ import type { Report } from '../../report/report.ts';
 import { isUp } from '../../systemd/systemd.ts';
 import { collect, look, type NodeFacts } from '../node-facts.ts';
 import { cannotKnow, combine, passed, type Outcome } from '../outcome.ts';
-import { nothingProved, unprovedAreas } from './boot-help.ts';
+import { describeServerWait, nothingProved, unprovedAreas } from './boot-help.ts';
 import type { BootNode } from './boot-node.ts';
 import { areaOf, inputsOf, type Input } from './inputs.ts';
 import { hasPeers, hasSeenNoPeer, runningRing } from './running-corosync.ts';
@@ -66,7 +66,7 @@ async function proofByRun(run: Report, node: Node): Promise<BootProof> {
   const unproved = unprovedAreas(run);
   if (await hasSeenNoPeer(node).catch(logErrorAndUse(true))) unproved.network = 'saw no other node';
   if (unproved.mounts !== undefined && (await hasSystemdMountedAll(node))) delete unproved.mounts;
-  return { unproved, waitBeganAt, unitFiles: await listUnitFiles(node.files) };
+  return { unproved, serverWait: describeServerWait(run), waitBeganAt, unitFiles: await listUnitFiles(node.files) };
 }
 
 /** A line of fstab works if systemd has mounted it, however late its disk or server came. */
@@ -84,8 +84,9 @@ async function proofByNote(node: Node): Promise<BootProof> {
   return note?.boot ?? { unproved: {} };
 }
 
-function whyUnproved(path: string, { unproved }: BootProof): string | undefined {
+function whyUnproved(path: string, { unproved, serverWait }: BootProof): string | undefined {
   const area = areaOf(path);
+  if (area === 'network') return unproved.network ?? serverWait;
   return area && unproved[area];
 }
 

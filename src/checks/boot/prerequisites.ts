@@ -15,6 +15,7 @@ import { CannotKnowError } from '../../outlook/owners.ts';
 import type { FindingCheck, NodeFacts } from '../node-facts.ts';
 import {
   cannotKnow,
+  cannotKnowEffect,
   combine,
   failed,
   passed,
@@ -78,7 +79,7 @@ export function ofPrerequisites(check: FindingCheck): (node: NodeFacts) => Promi
       const { prerequisite = '', severity } = finding;
       if (!vital.has(prerequisite)) return passedWith(finding);
       if (severity === 'error') return failed({ ...finding, nextBoot: waitsForPrerequisite(prerequisite) });
-      return { status: 'cannot-know', results: [{ ...finding, nextBoot: { is: 'unknown' } }] };
+      return cannotKnowEffect(finding);
     });
     return combine(outcomes);
   };
@@ -150,7 +151,7 @@ async function outlookOf(entry: Prerequisite, node: BootNode): Promise<Outlook> 
   return outlook.is === 'returns' && isProbed(entry, spec) ? unlessRefuted(entry, node) : outlook;
 }
 
-/** A boot that has waited this long speaks even against saved settings that look right. */
+/** An enabled unit may fail at each boot until somebody restarts it, so this wait speaks even against saved settings. */
 const suspiciousWait: Milliseconds = 120_000;
 
 async function unlessRefuted(entry: Prerequisite, node: BootNode): Promise<Outlook> {

@@ -9,6 +9,8 @@ export const goodStartPath = '/var/lib/muster/good-start.json';
 const bootSchema = z.object({
   /** Says why the boot proves nothing about an area, in words that follow "the last boot". */
   unproved: z.object({ network: z.optional(z.string()), mounts: z.optional(z.string()) }),
+  /** Such words for a late server. The files of the network are then unproved, but an address that came in time counts. */
+  serverWait: z.optional(z.string()),
   /** Counts from the boot. A file that has changed later may be a repair, which no boot has read. */
   waitBeganAt: z.optional(z.number()),
   /** The files and links in /etc/systemd/system. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { unprovedAreas } from '../../../src/checks/boot/boot-help.ts';
+import { describeServerWait, unprovedAreas } from '../../../src/checks/boot/boot-help.ts';
 import type { BootWait } from '../../../src/engine/event.ts';
 import type { Report, ReportedPrerequisite } from '../../../src/report/report.ts';
 import { goodBoot } from '../../report/support/runs.ts';
@@ -50,4 +50,17 @@ it.each<Row>([
   ['a slow pacemaker', readyAfter('pacemaker.service', 16_000), {}],
 ])('what a boot with %s leaves unproved', (_, changes, areas) => {
   expect(unprovedAreas({ ...template, ...entry({}), ...changes })).toEqual(areas);
+});
+
+it.each(['tcp', 'http', 'ping', 'resolve', 'iscsi', 'mount'])('a slow %s may hide a repair of the network', kind => {
+  expect(describeServerWait({ ...template, ...entry({ kind, text: 'a 10.127.0.1', waitedMs: 15_001 }) })).toBe(late);
+});
+
+it.each<Partial<ReportedPrerequisite>>([
+  { waitedMs: 15_000 },
+  { kind: 'clock' },
+  { state: 'late' },
+  ...['tcp 127.0.0.1:80', 'tcp [::1]:80', 'http http://localhost/', 'ping localhost'].map(text => ({ text })),
+])('a wait with %j hides no such repair', changes => {
+  expect(describeServerWait({ ...template, ...entry({ kind: 'tcp', waitedMs: 15_001, ...changes }) })).toBeUndefined();
 });

@@ -79,6 +79,7 @@ describe('after a first good boot', () => {
   const noPeer = `cannot-know: no boot has proved ${rules}, because the last one saw no other node`;
   const changed = `cannot-know: ${rules} has changed since the last good start`;
   const newDisk = { [rules]: 'old', '/etc/fstab': '/dev/a /a xfs rw' };
+  const lateServer: Setup = { file: 'implicit: false\nprerequisites: { it: { ping: nas } }', waitedMs: 16_000 };
 
   async function afterBoots(...later: Setup[]): Promise<string> {
     const written = new Map<string, string>();
@@ -100,6 +101,8 @@ describe('after a first good boot', () => {
       },
       'passed',
     ],
+    ['proves no edit after a wait for a server', { ...edited, ...lateServer }, 'got it only after'],
+    ['keeps the earlier proof after that wait', { files: { [rules]: 'old' }, ...lateServer }, 'passed'],
     ['proves a removal', {}, 'passed'],
     ['proves no edit without its peer', { ...edited, ...alone }, noPeer],
     ['proves no removal without its peer', alone, noPeer],
