@@ -85,7 +85,7 @@ describe.runIf(isProof)('a reboot', { timeout }, () => {
     test(`does harm after ${change.name}`, async () => {
       const { result } = await withCluster(async lab => {
         await runScript(lab.node('n2'), change.apply);
-        const proof = await rebootAndTakeOver(lab, change.staysOut);
+        const proof = await rebootAndTakeOver(lab, change);
         await record('next-boot-proof', { name: change.name, ...proof });
         await recover(lab, change);
         return proof;

@@ -13,6 +13,8 @@ export interface Change {
   readonly undo: string;
   /** A shell test on the rebooted node that shows that it will not join, so that the proof need not wait. */
   readonly staysOut?: string;
+  /** An optional prerequisite that the proof skips, where the boot would wait minutes for its timeout. */
+  readonly skip?: string;
   /** The limit in the manual that excuses `starts` for a harmful change. */
   readonly limit?: string;
 }
@@ -50,10 +52,12 @@ function append(path: string, text: string, afterwards?: string): Steps {
   return changeFiles(path, `mkdir -p "$(dirname ${path})"; echo '${text}' >>${path}`, afterwards);
 }
 
-function removePackage(name: string): Steps {
-  const files = `$(dpkg -L ${name} | while read -r file; do [ ! -f "$file" ] || echo "$file"; done) /var/lib/dpkg/info/${name}.* /var/lib/dpkg/status`;
+function removePackage(name: string, ...dependents: readonly string[]): Steps {
+  const names = [name, ...dependents];
+  const records = names.map(each => `/var/lib/dpkg/info/${each}.*`).join(' ');
+  const files = `$(dpkg -L ${names.join(' ')} | while read -r file; do [ ! -f "$file" ] || echo "$file"; done) ${records} /var/lib/dpkg/status`;
   return {
-    apply: `tar -cf /root/${name}.tar ${files}; dpkg --remove ${name}`,
+    apply: `tar -cf /root/${name}.tar ${files}; dpkg --remove ${names.join(' ')}`,
     undo: `tar -C / -xf /root/${name}.tar; ${reload}`,
   };
 }
@@ -121,7 +125,7 @@ export const harmful: readonly Change[] = [
     ...append('/etc/fstab', `${sharedDisk} /srv/shop ext4 defaults,nofail 0 0`, reload),
   },
   { name: 'packages: the idle database is removed', ...removePackage('redis-server') },
-  { name: 'packages: ping is removed for hardening', ...removePackage('iputils-ping') },
+  { name: 'packages: ping is removed for hardening', ...removePackage('iputils-ping', 'crmsh') },
   {
     name: 'agents: a patched IPaddr2 is not executable',
     ...changeFiles(
@@ -144,6 +148,7 @@ export const harmful: readonly Change[] = [
     name: 'storage: the shared disk is no longer mapped to the node',
     apply: `keep /etc/tmpfiles.d/san.conf; rm /etc/tmpfiles.d/san.conf "$(readlink ${sharedDisk})" ${sharedDisk}`,
     undo: 'restore; systemd-tmpfiles --create san.conf',
+    skip: 'scsi-shared',
   },
   {
     name: 'resources: a new web site lacks its certificate',

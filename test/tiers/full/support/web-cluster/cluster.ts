@@ -42,14 +42,16 @@ export async function clusterStatus(node: LabNode): Promise<string> {
   return (await node.exec(['crm_mon', '-1rfA'])).stdout;
 }
 
-/** Waits until the cluster has nothing left to do, and `crm_mon` shows all of the patterns. */
+/** The cluster has nothing left to do, and `crm_mon` shows all of the patterns. */
+export async function isSettled(node: LabNode, ...patterns: readonly RegExp[]): Promise<boolean> {
+  const status = await clusterStatus(node);
+  const dc = /Current DC: (n\d)/.exec(status)?.[1];
+  if (dc === undefined || !patterns.every(pattern => pattern.test(status))) return false;
+  return succeeds(node, `timeout 5 crmadmin --status ${dc} | grep -q S_IDLE`);
+}
+
 export async function awaitSettled(node: LabNode, ...patterns: readonly RegExp[]): Promise<void> {
-  const look = async (): Promise<boolean> => {
-    const status = await clusterStatus(node);
-    const dc = /Current DC: (n\d)/.exec(status)?.[1];
-    if (dc === undefined || !patterns.every(pattern => pattern.test(status))) return false;
-    return succeeds(node, `timeout 5 crmadmin --status ${dc} | grep -q S_IDLE`);
-  };
+  const look = (): Promise<boolean> => isSettled(node, ...patterns);
   await poll(`an idle cluster with ${patterns.join(' ')}`, patience, look, 500).catch(async (error: unknown) => {
     throw new Error(`${String(error)}\n${await clusterStatus(node)}\n${(await node.journal()).slice(-4_000)}`, {
       cause: error,

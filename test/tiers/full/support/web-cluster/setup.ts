@@ -33,7 +33,8 @@ const resources = [
 ];
 
 const cib = `<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="1">${configuration({
-  properties: { 'stonith-enabled': 'true', 'dc-deadtime': '8s' },
+  // A container sees the load of the whole machine, and Pacemaker would slow down for it.
+  properties: { 'load-threshold': '0%', 'stonith-enabled': 'true', 'dc-deadtime': '8s' },
   resources: resources.join(''),
   constraints: `<rsc_location id="connected" rsc="shop"><rule id="connected-rule" score="-INFINITY" boolean-op="or">
     <expression id="ping-low" attribute="pingd" operation="lt" value="1"/>
