@@ -104,7 +104,7 @@ function lastLineOfAgent(output: string): string | undefined {
 
 function pathsIn(words: string, resource: Resource): string[] {
   const withBlanks = pathParameters(resource).filter(path => path.includes(' ') && words.includes(path));
-  const bare = words.match(/(?<=^|[\s"'`‘[(=])\/[\p{L}\w.@+~/-]*[\p{L}\w]/gu) ?? [];
+  const bare = words.match(/(?<=^|[\s"'`\u2018[(=])\/[\p{L}\w.@+~/-]*[\p{L}\w]/gu) ?? [];
   return [...withBlanks, ...bare.filter(path => !withBlanks.some(whole => whole.startsWith(`${path} `)))];
 }
 
