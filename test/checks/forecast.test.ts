@@ -3,10 +3,11 @@ import { cibPath } from '../../src/cluster/cib.ts';
 import { usualConf } from '../../src/cluster/corosync-conf.ts';
 import { createRejoinGuard } from '../../src/engine/guard.ts';
 import { forecast } from '../../src/checks/forecast.ts';
+import { alarmsPath } from '../../src/checks/standing-alarms.ts';
 import type { NextBoot } from '../../src/outlook/next-boot.ts';
 import { createVirtualHost } from '../harnesses/simulation/host.ts';
 import { createVirtualSystemd } from '../harnesses/simulation/systemd.ts';
-import { answerOf, nextBootOf, quorum, up, type Setup } from '../outlook/support/running-node.ts';
+import { answerOf, askNode, nextBootOf, quorum, up, type Setup } from '../outlook/support/running-node.ts';
 import { cib, primitive } from './support/cib.ts';
 import { config } from './support/node.ts';
 
@@ -317,4 +318,10 @@ it('promises nothing for a corosync.conf that only corosync understands', async 
   const { reasons, unknown } = await nextBootOf({ files: { [usualConf]: 'totem {\n' } });
   expect(reasons).toEqual([]);
   expect(unknown).toContain('muster cannot parse corosync.conf');
+});
+
+it.each([true, false])('only the file of the boot leaves an alarm (another file: %s)', async isOtherFile => {
+  const written = new Map<string, string>();
+  await askNode({ it: 'path: /gone', written }, node => forecast({ ...node, isOtherFile }, 'verdict'));
+  expect(written.has(alarmsPath('boot'))).toBe(!isOtherFile);
 });

@@ -60,6 +60,10 @@ it.each('f F d D v q Q p L c b C'.split(' '))('tmpfiles makes a path with %s', a
   expect(await answerOf(at('/run/ready', `${type} /run/ready`))).toBe('starts');
 });
 
+it.each('z Z e w t a x'.split(' '))('tmpfiles makes no path with %s', async type => {
+  expect(await answerOf(at('/run/ready', `${type} /run/ready`))).toBe('made-by-hand');
+});
+
 it.each([
   ['/sys/a', '/etc/modules'],
   ['/sys/a', '/etc/modules-load.d/a'],

@@ -49,7 +49,8 @@ it.each<[string, string, Setup]>([
       units: { 'app.service': { ...up, wants: enabled }, ...db({}).units },
     },
   ],
-  ['enabled, but late in the last boot', 'unknown', { enabled, lastBoot: 'late' }],
+  ['enabled, but slow in the last boot', 'starts', { enabled, lastBoot: 'late' }],
+  ['enabled, but late after a failure', 'unknown', { ...db({ inactiveEnterAt: 1 }), enabled, lastBoot: 'late' }],
   ['enabled, but skipped in the last boot', 'unknown', { enabled, lastBoot: 'skipped' }],
   ['static', 'unknown', db({ unitFileState: 'static' })],
   [

@@ -4,6 +4,7 @@
  */
 import { behindTheGate } from '../../config/behind-the-gate.ts';
 import type { Config, Prerequisite } from '../../config/config.ts';
+import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
 import type { PartSpec } from '../../kinds/condition.ts';
 import { conditionOf, kindOf, leavesOf, partsOf, type ConditionSpec } from '../../kinds/spec.ts';
 import { settleAll, timedOut, within } from '../../lib/async.ts';
@@ -151,7 +152,7 @@ async function outlookOf(entry: Prerequisite, node: BootNode): Promise<Outlook> 
   return outlook.is === 'returns' && isProbed(entry, spec) ? unlessRefuted(entry, node) : outlook;
 }
 
-/** An enabled unit may fail at each boot until somebody restarts it, so this wait speaks even against saved settings. */
+/** An enabled unit may fail at each boot until somebody restarts it. A unit that is only slow raises no doubt. */
 const suspiciousWait: Milliseconds = 120_000;
 
 async function unlessRefuted(entry: Prerequisite, node: BootNode): Promise<Outlook> {
@@ -160,5 +161,14 @@ async function unlessRefuted(entry: Prerequisite, node: BootNode): Promise<Outlo
   if (run === undefined || reported === undefined) return returns;
   if (reported.state !== 'met') return notKnown('the last boot did not get it');
   if (waitedInBoot(reported, run) <= suspiciousWait) return returns;
-  return notKnown('the last boot waited minutes for it, so it may have come only after a repair');
+  if (!(await hasUnitGoneDown(entry, node))) return returns;
+  return notKnown('the last boot waited minutes for it, and its unit has failed or stopped, so it may have had help');
+}
+
+async function hasUnitGoneDown({ name }: Prerequisite, node: BootNode): Promise<boolean> {
+  const own = prerequisiteUnits(node.config).filter(
+    ({ prerequisite, state }) => prerequisite.name === name && state === 'active',
+  );
+  const units = await Promise.all(own.map(({ unit }) => node.unit(unit)));
+  return units.some(({ inactiveEnterAt }) => inactiveEnterAt > 0);
 }

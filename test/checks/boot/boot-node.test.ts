@@ -80,13 +80,13 @@ describe('the last boot', () => {
     expect(reads).toBe(1);
   });
 
-  it.each<[NonNullable<Setup['lastBoot']>, string]>([
-    ['late', 'it: the last boot waited minutes for it, so it may have come only after a repair'],
-    ['skipped', 'it: the last boot did not get it'],
-  ])('casts doubt on an enabled unit that was %s then', async (lastBoot, doubt) => {
-    const { unknown } = await nextBootOf({ it: 'unit: store', enabled: ['store.service'], lastBoot });
-    expect(unknown).toContain(doubt);
-  });
+  it.each<[NonNullable<Setup['lastBoot']>, string]>([['skipped', 'it: the last boot did not get it']])(
+    'casts doubt on an enabled unit that was %s then',
+    async (lastBoot, doubt) => {
+      const { unknown } = await nextBootOf({ it: 'unit: store', enabled: ['store.service'], lastBoot });
+      expect(unknown).toContain(doubt);
+    },
+  );
 });
 
 it('knows which units muster starts and to which targets it logs in', async () => {

@@ -40,7 +40,8 @@ it.each([
   ['command: [probe]', 15_000, 'starts'],
   ['command: [probe]', 15_001, 'unknown'],
 ])('%s after a wait of %d ms: %s', async (fields, waitedMs, answer) => {
-  expect(await answerOf({ it: fields, enabled: ['a.service'], lastBoot: 'met', waitedMs })).toBe(answer);
+  const units = { 'a.service': { inactiveEnterAt: 1 } };
+  expect(await answerOf({ it: fields, enabled: ['a.service'], units, lastBoot: 'met', waitedMs })).toBe(answer);
 });
 
 it.each([

@@ -94,6 +94,7 @@ it.each<[string, RegExp, Setup]>([
     /^cannot-know.*runs with 5406/,
     { ...inTotem(port.replace('{', '{\nlinknumber: 1')), ...twoRings },
   ],
+  ['a new port of the first ring of two', /^cannot-know.*runs with 5405/, { ...inTotem(port), ...twoRings }],
   ['an open brace', /^cannot-know.*cannot compare/, inTotem('interface {')],
   ['no peer since the start', /^cannot-know.*no other node/, running('')],
   ['a corosync that is down', /^passed/, { ...inTotem(port), isDown: true }],
