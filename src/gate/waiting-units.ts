@@ -162,7 +162,12 @@ export class WaitingUnits {
     const beyond = all.filter(({ role }) => role === 'beyond');
     const before = all.filter(({ role }) => role !== 'beyond');
     await startOwed(before, all, ports, signal);
-    await this.#letComeFirst(before, beyond, signal);
+    if ((await findOwed(beyond, ports.systemd)).length > 0) {
+      const daemons = (await ports.systemd.list(clusterDaemons)).filter(isUp).map(({ name }) => name);
+      await this.#letComeFirst(before, signal);
+      // Somebody may have stopped the cluster meanwhile, and a request could start it again.
+      if (!(await ports.systemd.list(daemons)).every(isUpOrStarting)) return this.leaveToNextStart();
+    }
     await startOwed(beyond, all, ports, signal);
     await writeParked([], ports);
     // After a wait, `muster status` needs the stand-ins to tell a stopped unit from one that did not come up.
@@ -217,10 +222,8 @@ export class WaitingUnits {
   }
 
   /** No order makes a failed web server wait for a parked mount any more, because remote-fs.target has been reached. */
-  async #letComeFirst(first: readonly ParkedUnit[], then: readonly ParkedUnit[], signal: AbortSignal): Promise<void> {
+  async #letComeFirst(first: readonly ParkedUnit[], signal: AbortSignal): Promise<void> {
     const { systemd, clock } = this.#ports;
-    if ((await findOwed(then, systemd)).length === 0) return;
-
     const starting = (await systemd.list(first.map(({ unit }) => unit))).filter(({ job }) => job !== undefined);
     const ends = starting.map(async ({ name }) => (await systemd.follow(name)).ended);
     await within(settleAll(ends), catchUpLimit, clock, signal);

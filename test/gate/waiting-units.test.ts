@@ -139,3 +139,14 @@ test('a parked unit that hangs delays such a unit by 30s only', async () => {
   await one.run('up');
   expect(one.startsOf(afterBoot.name)).toEqual([130_300]);
 });
+
+test('a stop of the cluster in that time leaves such a unit to the next start', async () => {
+  const hangs: VirtualUnit = { ...needs, type: 'oneshot', starts: [{ ends: 'never' }, {}] };
+  const node = await lateBy(100_000, { enabled: [hangs, { ...afterBoot, ...failsAtFirst }] });
+  node.systemctl(110_000, 'stop', 'corosync.service');
+  await node.run('up');
+  expect(node.startsOf(afterBoot.name)).toEqual([]);
+  node.trigger = 'manual';
+  await node.run('up');
+  expect(node.startsOf(afterBoot.name)).toHaveLength(1);
+});

@@ -32,7 +32,7 @@ catch_up() {
   if ! is_run_in_progress && grep -qs ' beyond' "$parked"; then
     # No order makes a web server wait for a parked mount any more, because remote-fs.target has been reached.
     wait_until 30 has_only_own_jobs
-    request beyond
+    if cluster_is is_active; then request beyond; fi
   fi
   remove_marks
   # A later restart of the cluster runs the oneshots, as on any node. But the watcher may still have units to request.

@@ -45,12 +45,12 @@ listed_with() { # PATTERN
   grep -sE " $1\$" "$parked" | sed 's/ .*//'
 }
 
-# Call this after `start_owed`. A stopped unit got no job, so it stays parked.
+# Call this after `find_stops`. A stopped unit got no job, so it stays parked.
 mark_queued() { # PATTERN
   [ -e "$parked" ] || return 0
   requested=$(without "$stopped" "$(listed_with "($1)( enabled)?( watched)?")")
   while read -r unit words; do
-    if has_word "$requested" "$unit"; then words="$words queued"; fi
+    if has_word "$requested" "$unit"; then words="${words% queued} queued"; fi
     printf '%s %s\n' "$unit" "$words"
   done <"$parked" | save_list
 }

@@ -70,6 +70,8 @@ start_owed() { # PATTERN
   units=$(without "$stopped" "$units")
   [ -n "$units" ] || return 0
   printf 'requesting the parked units: %s\n' "$units"
+  # A stop of the cluster may end this script. The list must then show that this stop took the jobs.
+  mark_queued "$1"
   # A unit that has failed again and again would be refused for its start limit.
   # shellcheck disable=SC2086
   systemctl reset-failed -- $units 2>/dev/null
@@ -77,6 +79,10 @@ start_owed() { # PATTERN
 }
 
 start_units() { # UNITS
+  # On a busy node, the questions since `find_stops` take long enough for another stop.
+  [ "$(stop_times)" = "$known_stops" ] || find_stops
+  set -- "$(without "$stopped" "$1")"
+  [ -n "$1" ] || return 0
   if [ "$(without "$pulling" "$1")" = "$1" ]; then
     # shellcheck disable=SC2086
     systemctl start --no-block --job-mode=fail -- $1

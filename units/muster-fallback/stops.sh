@@ -23,8 +23,14 @@ watched_units() {
   sed -n 's/ .* watched.*//p' "$parked"
 }
 
+stop_times() {
+  watched=$(watched_units)
+  show_each ActiveExitTimestampMonotonic "$watched $(stand_ins_of "$watched")"
+}
+
 # Sets `stopped` to the units that stay down, and `pulling` to those whose ordinary start would start one of them.
 find_stops() {
+  known_stops=$(stop_times)
   own=$(sed -n 's/ own.*//p' "$parked")
   down=$(those_down "$(without "$own" "$(watched_units)")")
   rivals=$(units_in "$down" Conflicts,ConflictedBy)

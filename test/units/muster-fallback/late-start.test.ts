@@ -173,6 +173,15 @@ describe('catch-up', () => {
     expect(node.run('catch-up')).toMatchObject({ at: 6, started: ['web.service'] });
   });
 
+  test('requests nothing if somebody stops the cluster while it waits for that mount', () => {
+    const node = startingNode();
+    clusterRuns(node);
+    node.set(escapedMount, queued);
+    node.at(2, () => node.set(pacemaker, { ActiveState: 'inactive' }));
+    node.at(3, () => node.set(escapedMount, { Job: '' }));
+    expect(node.run('catch-up')).toMatchObject({ status: 0, started: [] });
+  });
+
   test('keeps the marks until the job of a finished oneshot has ended', () => {
     const node = startingNode();
     clusterRuns(node);
