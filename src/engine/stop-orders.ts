@@ -4,11 +4,11 @@
  */
 import { corosync, pacemaker } from '../cluster/units.ts';
 import { enabledButUnlisted } from '../gate/enabled.ts';
-import { fallbackUnit, noOrderNote, requestedTarget, waitingTarget } from '../gate/units.ts';
+import { bootUnit, fallbackUnit, noOrderNote, requestedTarget, waitingTarget } from '../gate/units.ts';
 import { scope, untilAborted } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { isInactive, isUp } from '../systemd/systemd.ts';
+import { isInactive, isUp, type UnitFacts } from '../systemd/systemd.ts';
 import type { BootWait } from './boot-wait.ts';
 import { daemonsOf, isBoot, isGateShut, isRestarted, leavesDaemonsOut, type RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
@@ -156,13 +156,27 @@ export class StopOrders implements Disposable {
     const { ports, lastOwnStop = 0 } = this.#context;
     // `pcs cluster stop` leaves muster-waiting.target down. If it is up, somebody has started muster.service since, which
     // overrules the stop. An automatic restart also starts that target, but overrules nothing.
-    if (isTargetUp && !isRestarted(this.#context)) return false;
-    const [target, fallback] = await Promise.all([ports.systemd.unit(waitingTarget), ports.systemd.unit(fallbackUnit)]);
+    const restarts = await ports.systemd.restarts(bootUnit);
+    if (isTargetUp && restarts === 0 && !isRestarted(this.#context)) return false;
+    const target = await ports.systemd.unit(waitingTarget);
     if (target.activeExitAt <= lastOwnStop) return false;
+    if (!isTargetUp) return true;
+
+    const [service, fallback] = await Promise.all([ports.systemd.unit(bootUnit), ports.systemd.unit(fallbackUnit)]);
+    if (hasStartedByRestart(target, service)) return restarts > 0;
     // muster-fallback.service ends with each stop of the cluster, and starts with each `systemctl start muster`. If it
     // started after the last stop, that start has overruled the stop.
-    return !isTargetUp || target.activeExitAt > fallback.activeEnterAt;
+    return isRestarted(this.#context) && target.activeExitAt > fallback.activeEnterAt;
   }
+}
+
+/** A service is inactive for less than this during a restart, because its `RestartSec=` counts as starting. */
+const longestRestartGap: Milliseconds = 1000;
+
+/** True if the latest start of the service was a restart, by systemd or by hand, and has brought the target back. */
+function hasStartedByRestart(target: UnitFacts, { inactiveEnterAt, inactiveExitAt }: UnitFacts): boolean {
+  if (inactiveEnterAt === 0 || inactiveExitAt - inactiveEnterAt > longestRestartGap) return false;
+  return target.activeEnterAt >= inactiveEnterAt;
 }
 
 /** Returns the daemons that systemd starts at boot. corosync needs no link of its own, because pacemaker requires it. */

@@ -16,7 +16,7 @@ const runsOnce = `Type=oneshot\nExecStart=/bin/sh -c '${noteStart}'`;
 const siteUnits = {
   app: [
     'After=pacemaker.service',
-    `Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh -c '${noteStart}; exec systemctl is-active pacemaker'`,
+    `Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh -c '${noteStart}; test -e /run/pacemaker-runs'`,
   ],
   db: ['', staysUp],
   shop: ['Requires=db.service\nAfter=db.service pacemaker.service', staysUp],
@@ -51,7 +51,8 @@ export async function installSite(node: LabNode): Promise<void> {
 
   const notesStart = `[Service]\nPrivateTmp=no\nExecStartPre=/bin/sh -c '${noteStart}'\n`;
   await dropIn(node, 'corosync.service', `[Unit]\nRequires=route.service\n${notesStart}`);
-  await dropIn(node, 'pacemaker.service', notesStart);
+  // app looks for this folder, because a question to systemd would fail during a re-exec.
+  await dropIn(node, 'pacemaker.service', `${notesStart}RuntimeDirectory=pacemaker-runs\n`);
   if (process.env['MUSTER_DEBUG'] === '1')
     await dropIn(node, 'muster.service', '[Service]\nEnvironment=MUSTER_DEBUG=1\n');
 }

@@ -169,6 +169,77 @@ const parkedBoundUnits: Life = {
   ],
 };
 
+/** muster-unpark.service resets the failures after it has chosen the units, and before it requests them. */
+function whileUnparking(order: string): Step {
+  const script = `#!/bin/sh
+if [ "$1" = reset-failed ]; then rm "$0"; ln -s /bin/systemctl "$0"; /bin/systemctl ${order}; fi
+exec /bin/systemctl "$@"
+`;
+  return withMuster(node => node.write('/usr/local/sbin/systemctl', script, 0o755));
+}
+
+const stopsWhileUnparking: Life = {
+  ...tiedLife,
+  title: 'a stop while the parked units are requested',
+  suites: debian11To13,
+  config: configFor(bootHasEnded),
+  site: { 'app.service': needsCluster, 'agent.service': needsCluster },
+  events: [
+    {
+      title: 'that of the cluster wins',
+      steps: [
+        ...bootInto(bootHasEnded),
+        whileUnparking('stop corosync'),
+        sanReturns,
+        musterHasEnded,
+        withEnable('stop', 'pacemaker', 'corosync'),
+        'rm -f /usr/local/sbin/systemctl',
+      ],
+      wanted: 'down',
+      checks: [neverStarts('corosync.service')],
+    },
+    {
+      title: 'that of a unit wins, and the other unit starts',
+      steps: [whileUnparking('stop app'), 'systemctl start pacemaker', withEnable('start', 'agent')],
+      wanted: 'up',
+      checks: [neverStarts('app.service'), warnsOfNoUnit],
+    },
+  ],
+};
+
+const stopsBetweenAttempts: Life = {
+  ...stopsWhileUnparking,
+  title: 'a stop of the cluster while muster restarts',
+  site: {},
+  events: [
+    {
+      title: 'counts even if the killed attempt has left no state',
+      steps: [
+        ...bootInto(bootHasEnded),
+        freezeMuster,
+        'rm -f /run/muster/state.json; systemctl stop pacemaker corosync',
+        killMuster,
+        sanReturns,
+        musterHasEnded,
+      ],
+      wanted: 'down',
+      checks: [neverStarts('corosync.service')],
+    },
+    {
+      title: 'is overruled by a restart by hand',
+      steps: [
+        ...bootInto(bootHasEnded),
+        freezeMuster,
+        'systemctl stop pacemaker corosync',
+        withMuster('systemctl kill -s KILL muster; systemctl restart --no-block muster'),
+        withEnable('start', 'pacemaker'),
+        sanReturns,
+      ],
+      wanted: 'up',
+    },
+  ],
+};
+
 const softRebootIntoWait: Step = async (node, way) => {
   await node.execChecked(['sh', '-c', 'rm -f /srv/san /run/muster/boot-waits.*; systemctl soft-reboot']);
   const count = async (): Promise<string> => (await node.exec(['systemctl', 'show', '-P', 'SoftRebootsCount'])).stdout;
@@ -195,4 +266,11 @@ const afterSoftReboot: Life = {
   ],
 };
 
-export const passedOnStopLives: readonly Life[] = [tiedUnits, secondStops, parkedBoundUnits, afterSoftReboot];
+export const passedOnStopLives: readonly Life[] = [
+  tiedUnits,
+  secondStops,
+  parkedBoundUnits,
+  stopsWhileUnparking,
+  stopsBetweenAttempts,
+  afterSoftReboot,
+];
