@@ -135,6 +135,7 @@ export const harmful: readonly Change[] = [
   },
   {
     name: 'users: the database user gets other ids than on the shared disk',
+    limit: 'A passive node cannot see the files that an earlier resource brings',
     ...changeFiles(
       '/etc/passwd /etc/group /var/lib/redis /var/log/redis /etc/redis',
       'groupmod -g 870 redis; usermod -u 870 redis; chown -R redis:redis /etc/redis /var/log/redis',
@@ -142,6 +143,7 @@ export const harmful: readonly Change[] = [
   },
   {
     name: 'rights: only root can read the configuration of the database',
+    limit: 'the settings of your own services',
     ...changeFiles('/etc/redis/redis.conf', 'chown root:root /etc/redis/redis.conf; chmod 600 /etc/redis/redis.conf'),
   },
   {
@@ -152,6 +154,7 @@ export const harmful: readonly Change[] = [
   },
   {
     name: 'resources: a new web site lacks its certificate',
+    limit: 'the settings of your own services',
     ...append(
       '/etc/nginx/conf.d/tls.conf',
       'server { listen 443 ssl; ssl_certificate /etc/ssl/shop.pem; ssl_certificate_key /etc/ssl/shop.key; }',
