@@ -60,14 +60,17 @@ export async function bootBefore(
 
 /**
  * Returns the latest time at which the previous run may itself have stopped corosync, so that a later stop counts as
- * somebody else's. For a boot run that only waited, that is the time at which it began.
+ * somebody else's. For a boot run that stopped nothing, that is the time at which it began.
  */
 export function lastStopBy(state: StateDocument | undefined, { host }: Operator): Milliseconds {
   if (state === undefined) return 0;
 
   const { report, writtenAtMs } = state;
   const hasOnlyWaited = report.services.every(one => !clusterDaemons.includes(one.unit) || one.attempts.length === 0);
-  if (report.trigger === 'boot' && hasOnlyWaited) return writtenAtMs - report.durationMs;
+  const isCalledOff = report.outcome === 'held' || report.outcome === 'interrupted';
+  const hasStopped = report.events.some(({ type }) => type === 'service-stopping' || type === 'lone-corosync');
+  const hasStoppedNothing = hasOnlyWaited || (isCalledOff && !hasStopped);
+  if (report.trigger === 'boot' && hasStoppedNothing) return writtenAtMs - report.durationMs;
 
   // A run without an outcome was killed, and may have stopped corosync after it last wrote its state file. So assume
   // the current time.

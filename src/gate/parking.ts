@@ -7,7 +7,7 @@ import { isInactive, isUp, restartIsDue, startIsQueued } from '../systemd/system
 import { jobsBehindTheGate, unitsBehindTheGate, type QueuedUnit, type Services } from './behind-the-gate.ts';
 import { parkBoundUnits } from './bound-units.ts';
 import { mergeLists, readParked, replaceLines, writeParked, type ParkedUnit } from './parked-list.ts';
-import { startStandIn } from './stand-ins.ts';
+import { standInOf, startStandIn } from './stand-ins.ts';
 import { bootTarget, bootUnit, gateUnit, waitingTarget } from './units.ts';
 
 type ParkingPorts = Pick<Ports, 'files' | 'systemd'>;
@@ -21,13 +21,15 @@ export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): P
   const { systemd } = ports;
   // A new start of its stand-in would undo a stop that has come since muster read the jobs.
   const known = await readParked(ports);
-  const states = await systemd.list(units.map(({ unit }) => unit));
+  const states = await systemd.list(units.flatMap(({ unit }) => [unit, standInOf(unit)]));
+  const hasStandIn = (unit: string): boolean => states.some(state => state.name === standInOf(unit) && isUp(state));
   const hasLostJob = (unit: string): boolean => states.some(state => state.name === unit && !startIsQueued(state));
   const watching = units
     .filter(({ comesWithDaemon }) => !comesWithDaemon)
     .map(async (queued): Promise<ParkedUnit> => {
       const line = known.find(({ unit }) => unit === queued.unit);
       if (line?.isWatched && hasLostJob(line.unit)) return line;
+      if (line?.isWatched && hasStandIn(line.unit)) return { ...queued, isWatched: true };
       return { ...queued, isWatched: queued.role !== 'own' && (await startStandIn(queued.unit, systemd)) };
     });
   const listed = [...(await Promise.all(watching)), ...(await boundUnits(units, ports))];

@@ -1,6 +1,9 @@
 /** muster.service begins a run again that was late at boot: each says which it is. */
 import { expect, test } from 'vitest';
 import type { System } from '../../src/cli/context.ts';
+import { lastStopBy } from '../../src/control/attempts.ts';
+import type { Operator } from '../../src/control/operator.ts';
+import type { StateDocument } from '../../src/report/state-file.ts';
 import { bootId, node, type NodeOptions } from '../cli/support/node.ts';
 
 const file = 'version: 1\ndeadline: 30s\nprerequisites: { san: { tcp: "10.9.0.1:3260" } }\n';
@@ -51,4 +54,16 @@ test('a run that crashed counts as an attempt', async () => {
   const { out, err } = await one.run('up', '--format', 'json');
   expect(JSON.parse(out)).toMatchObject({ attempt: { number: 2, last: 'killed' } });
   expect(err).toMatch(/; this boot has tried for 32s$/m);
+});
+
+test.each([
+  ['held', 'run-ended', 4000],
+  ['interrupted', 'run-ended', 4000],
+  ['held', 'lone-corosync', 9000],
+  ['interrupted', 'service-stopping', 9000],
+  ['failed', 'run-ended', 9000],
+])('a run that ended %s after %s may have stopped corosync until %i', (outcome, type, time) => {
+  const services = [{ unit: 'corosync.service', attempts: [{}] }];
+  const report = { trigger: 'boot', outcome, durationMs: 5000, services, events: [{ type }] };
+  expect(lastStopBy({ report, writtenAtMs: 9000 } as unknown as StateDocument, {} as Operator)).toBe(time);
 });

@@ -1,8 +1,9 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { jobsBehindTheGate, unitsBehindTheGate } from '../../src/gate/behind-the-gate.ts';
 import { startWithoutCluster } from '../../src/gate/owed.ts';
 import { writeParked } from '../../src/gate/parked-list.ts';
 import { keepClusterDown, leaveQueue, openGate, park } from '../../src/gate/parking.ts';
+import { startStandIn } from '../../src/gate/stand-ins.ts';
 import { bootUnit, gateUnit } from '../../src/gate/units.ts';
 import { corosync, pacemaker, pcsd } from '../../src/cluster/units.ts';
 import { boot, follows, multiUser, needs, sbdUnit, wants, withSbd, type Boot } from './support/boot.ts';
@@ -39,6 +40,20 @@ describe('parking', () => {
     const units = await unitsBehindTheGate(await jobsBehindTheGate(systemd), services, systemd);
     const request = park(units, one.ports).then(() => systemd.start(follows.name));
     expect(await host.clock.run(request)).toHaveProperty('job');
+  });
+
+  test('does not request a running stand-in, because that would undo a stop in the same moment', async () => {
+    const node = await boot({ enabled: [follows] });
+    const { systemd, host } = node.world;
+    await host.clock.run(startStandIn(follows.name, systemd));
+    await node.pass(10);
+    await writeParked(
+      [{ unit: follows.name, role: 'follows', isLate: false, isWatched: true, wasQueued: true }],
+      node.ports,
+    );
+    const start = vi.spyOn(node.ports.systemd, 'startAtOnce');
+    await parkAll(node);
+    expect(start).not.toHaveBeenCalled();
   });
 
   test('does not stop a unit that a stop of the cluster has just let run', async () => {

@@ -80,7 +80,10 @@ start_owed() { # PATTERN
 
 start_units() { # UNITS
   # On a busy node, the questions since `find_stops` take long enough for another stop.
-  [ "$(stop_times)" = "$known_stops" ] || find_stops
+  for _ in 1 2 3 4 5; do
+    [ "$(stop_times)" != "$known_stops" ] || break
+    find_stops
+  done
   set -- "$(without "$stopped" "$1")"
   [ -n "$1" ] || return 0
   if [ "$(without "$pulling" "$1")" = "$1" ]; then
