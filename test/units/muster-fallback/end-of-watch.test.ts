@@ -1,6 +1,6 @@
 /** What the watcher leaves behind when muster ends in order. */
 import { describe, expect, test } from 'vitest';
-import { fallbackNote, gateUnit, waitingTarget } from '../../../src/gate/units.ts';
+import { fallbackNote, gateUnit, unparkUnit, waitingTarget } from '../../../src/gate/units.ts';
 import { pacemaker } from '../../../src/cluster/units.ts';
 import type { Machine, Properties } from './support/machine.ts';
 import {
@@ -33,6 +33,17 @@ test('it outlasts the stop and start with which `muster up` takes over', () => {
   musterEnds(node);
   node.at(2, () => musterRuns(node, 2));
   expect(node.run('watch', { seconds: 4 })).toMatchObject({ status: 'still runs', orders: [] });
+});
+
+test('it leaves the parked units to a running muster-unpark.service', () => {
+  const node = parkedNode('import.service follows');
+  musterEnds(node);
+  for (const unit of [...daemons, unparkUnit]) node.set(unit, queued);
+  node.at(5, () => {
+    node.set('import.service', queued);
+    node.set(unparkUnit, inactive);
+  });
+  expect(node.run('watch')).toMatchObject({ status: 0, at: 5, started: [] });
 });
 
 describe('while the gate takes long to end', () => {
