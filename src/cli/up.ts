@@ -106,6 +106,7 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
   const stateAtBoot = given.atBoot ? state : undefined;
   const attempt = attemptAfter(stateAtBoot, given);
   const earlier = await bootBefore(state, given, ports);
+  const lastOwnStop = await lastStopBy(stateAtBoot, given);
   const identity = { ...system.identity(), ...(attempt && { attempt }), ...(earlier && { earlier }) };
   if (attempt) letBootEnd(ports);
 
@@ -123,7 +124,7 @@ async function runAndReport(given: UpCall, file: FileToRun, ports: Ports, recove
     watchGate: living.watchGate,
     identity,
     dryRun,
-    lastOwnStop: lastStopBy(stateAtBoot, call),
+    lastOwnStop,
     guard: guardOf(call, config),
     sinks: [...outputs.sinks, holdHalfWay(call, config)].filter(sink => sink !== undefined),
     recover: options.recover === true,

@@ -5,6 +5,7 @@
 import { clusterDaemons, lastOfTheCluster } from '../cluster/units.ts';
 import { restartStatus } from '../engine/ending.ts';
 import type { Attempt, BootSoFar } from '../engine/event.ts';
+import { stoppingAttemptNote } from '../gate/units.ts';
 import { timedOut } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -62,17 +63,22 @@ export async function bootBefore(
  * Returns the latest time at which the previous run may itself have stopped corosync, so that a later stop counts as
  * somebody else's. For a boot run that stopped nothing, that is the time at which it began.
  */
-export function lastStopBy(state: StateDocument | undefined, { host }: Operator): Milliseconds {
+export async function lastStopBy(state: StateDocument | undefined, caller: Operator): Promise<Milliseconds> {
   if (state === undefined) return 0;
 
   const { report, writtenAtMs } = state;
-  const hasOnlyWaited = report.services.every(one => !clusterDaemons.includes(one.unit) || one.attempts.length === 0);
-  const isCalledOff = report.outcome === 'held' || report.outcome === 'interrupted';
-  const hasStopped = report.events.some(({ type }) => type === 'service-stopping' || type === 'lone-corosync');
-  const hasStoppedNothing = hasOnlyWaited || (isCalledOff && !hasStopped);
-  if (report.trigger === 'boot' && hasStoppedNothing) return writtenAtMs - report.durationMs;
+  if (report.trigger === 'boot' && !(await mayHaveStopped(state, caller))) return writtenAtMs - report.durationMs;
 
   // A run without an outcome was killed, and may have stopped corosync after it last wrote its state file. So assume
   // the current time.
-  return report.outcome === null ? host.clock.now() : writtenAtMs;
+  return report.outcome === null ? caller.host.clock.now() : writtenAtMs;
+}
+
+async function mayHaveStopped({ report, pid }: StateDocument, { host, system }: Operator): Promise<boolean> {
+  const daemons = report.services.filter(({ unit }) => clusterDaemons.includes(unit));
+  if (daemons.every(({ attempts }) => attempts.length === 0)) return false;
+  // systemd may stop a daemon after a failure, and an earlier version of muster leaves no note.
+  if (report.outcome === 'failed' || report.outcome === 'late') return true;
+  if (report.version !== system.identity().version) return true;
+  return Number(await host.files.read(stoppingAttemptNote).catch(logError)) === pid;
 }

@@ -165,6 +165,11 @@ async function waitAndStart(context: RunContext, inquiry: Inquiry, waits: Waits)
   const stack = stackOf(context);
   // The cluster is already up, so checking the node's set-up for problems now delays no start.
   if (stack === 'running' && !context.recover) void inquiry.findings();
+  if (stack === 'corosync-alone') {
+    // Somebody may have stopped pacemaker while muster.service restarted.
+    await untilAborted(stopOrders.heed(), stop.signal);
+    if (stopOrders.held) return stopOrders.held;
+  }
   if (stack !== 'down') return await continueAtOnce(context, waits, stack, whenStarted(context));
 
   waits.watchlist.startImplicitChecks();

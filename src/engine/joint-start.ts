@@ -9,6 +9,7 @@ import type { BootQueue } from './boot-queue.ts';
 import { stackOf, unitsOf, type RunContext } from './context.ts';
 import { dependenciesDown, requestStart } from './job.ts';
 import { corosyncConditions } from './turns.ts';
+import { noteStoppingAttempt } from './stop-in-order.ts';
 
 /**
  * After corosync has failed to start, muster waits this long for pacemaker's start job to end, and as long for
@@ -128,6 +129,7 @@ export class JointStart {
     if (ended === timedOut || !isUp(ended.unit)) return undefined;
     if ((await ports.systemd.list([corosync])).some(isUp)) return undefined;
 
+    await noteStoppingAttempt(this.#context);
     const request = await ports.systemd.stop(pacemaker);
     if ('refused' in request) return `${pacemaker} runs without it: ${request.refused.message}`;
     await within(request.job.ended, settles, ports.clock, finished);

@@ -2,7 +2,7 @@
  * Stops services in reverse order of their start. `muster down` uses this, and so does `muster up` to undo a failed
  * start.
  */
-import { ownStopNote } from '../gate/units.ts';
+import { ownStopNote, stoppingAttemptNote } from '../gate/units.ts';
 import { corosync, managerOf, pacemaker, pacemakerRemote } from '../cluster/units.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
@@ -12,7 +12,7 @@ import { processesOf } from '../services/pacemaker-remote.ts';
 import { lookAtResources } from '../services/stop-objections.ts';
 import { jobInTheWay } from '../systemd/failures.ts';
 import { isInactive, isUp, restartIsDue, type JobEnd, type JobRequest, type UnitState } from '../systemd/systemd.ts';
-import { unitsOf, type RunContext } from './context.ts';
+import { isBoot, unitsOf, type RunContext } from './context.ts';
 import { usesGuard } from './guard.ts';
 
 export interface StoppedService {
@@ -255,8 +255,16 @@ async function stopCorosync(context: RunContext, { job }: UnitState): Promise<st
  * Writes a note in /run that muster itself stops the cluster, so that muster-guard.service keeps its record of an
  * earlier crash. A write error is ignored, because corosync must stop regardless.
  */
-async function noteOwnStop({ guard, config, ports }: RunContext): Promise<void> {
+async function noteOwnStop(context: RunContext): Promise<void> {
+  const { guard, config, ports } = context;
+  await noteStoppingAttempt(context);
   if (guard && usesGuard(config.rejoin)) await ports.files.write(ownStopNote, '').catch(logError);
+}
+
+/** If this attempt is killed, the next one must not take its stop for that of an administrator. */
+export async function noteStoppingAttempt(context: RunContext): Promise<void> {
+  const { ports, identity } = context;
+  if (isBoot(context)) await ports.files.write(stoppingAttemptNote, `${identity.pid}\n`).catch(logError);
 }
 
 /** systemd soon restarts a failed pacemaker (Restart=). Whether it runs is known only after that, within this time. */

@@ -47,6 +47,8 @@ export const fallbackNote = `${runFolder}/fallback`;
  * crashes, then does not count that stop as a clean shutdown.
  */
 export const ownStopNote = `${runFolder}/own-stop`;
+/** Has the process id of the last attempt of muster.service that has itself stopped a daemon. */
+export const stoppingAttemptNote = `${runFolder}/stopping-attempt`;
 /** No stop of muster-waiting.target up to the time in this file, in systemd's microseconds, was an order. */
 export const noOrderNote = `${runFolder}/no-order`;
 

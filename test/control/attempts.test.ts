@@ -57,13 +57,24 @@ test('a run that crashed counts as an attempt', async () => {
 });
 
 test.each([
-  ['held', 'run-ended', 4000],
-  ['interrupted', 'run-ended', 4000],
-  ['held', 'lone-corosync', 9000],
-  ['interrupted', 'service-stopping', 9000],
-  ['failed', 'run-ended', 9000],
-])('a run that ended %s after %s may have stopped corosync until %i', (outcome, type, time) => {
-  const services = [{ unit: 'corosync.service', attempts: [{}] }];
-  const report = { trigger: 'boot', outcome, durationMs: 5000, services, events: [{ type }] };
-  expect(lastStopBy({ report, writtenAtMs: 9000 } as unknown as StateDocument, {} as Operator)).toBe(time);
-});
+  ['held', '1.0', undefined, 4000],
+  [null, '1.0', '400', 4000],
+  [null, '1.0', '401', 20_000],
+  [null, '0.4', undefined, 20_000],
+  ['interrupted', '1.0', '401', 9000],
+  ['failed', '1.0', undefined, 9000],
+  ['late', '1.0', undefined, 9000],
+])(
+  'a run that ended %s in version %s with the note %s may have stopped corosync until %i',
+  async (outcome, version, note, time) => {
+    const services = [{ unit: 'corosync.service', attempts: [{}] }];
+    const state = {
+      report: { trigger: 'boot', outcome, version, durationMs: 5000, services },
+      pid: 401,
+      writtenAtMs: 9000,
+    };
+    const host = { clock: { now: () => 20_000 }, files: { read: () => Promise.resolve(note) } };
+    const caller = { host, system: { identity: () => ({ version: '1.0' }) } };
+    expect(await lastStopBy(state as unknown as StateDocument, caller as unknown as Operator)).toBe(time);
+  },
+);

@@ -211,6 +211,7 @@ const stopsBetweenAttempts: Life = {
   ...stopsWhileUnparking,
   title: 'a stop of the cluster while muster restarts',
   site: {},
+  config: `${configFor(bootHasEnded)}\nstack: { settle: 10s }\n`,
   events: [
     {
       title: 'counts even if the killed attempt has left no state',
@@ -225,6 +226,20 @@ const stopsBetweenAttempts: Life = {
       wanted: 'down',
       checks: [neverStarts('corosync.service')],
     },
+    ...['pacemaker corosync', 'pacemaker'].map((daemons): Event => ({
+      title: `counts for ${daemons} after muster has started them`,
+      steps: [
+        ...bootInto(bootHasEnded),
+        sanReturns,
+        withMuster(until('journalctl -b -u muster | grep -q "pacemaker.service: ready"')),
+        freezeMuster,
+        `systemctl stop ${daemons}`,
+        killMuster,
+        withMuster(until('systemctl show -P ExecMainStatus muster | grep -qx 3')),
+        'systemctl stop corosync',
+      ],
+      wanted: 'down',
+    })),
     {
       title: 'is overruled by a restart by hand',
       steps: [
