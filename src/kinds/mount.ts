@@ -95,11 +95,7 @@ function withResourceHint(path: string, mounted: Condition, { files }: Ports): C
     agent.endsWith(':Filesystem') && simplifyPath(parameters.get('directory') ?? '') === path;
   let reading: Promise<unknown> | undefined;
   let resource: Resource | undefined;
-  const readOnce = () =>
-    (reading ??= readCib(files).then(
-      cib => (resource = cib?.resources.find(mountsIt)),
-      logError,
-    ));
+  const readOnce = () => (reading ??= readCib(files).then(cib => (resource = cib?.resources.find(mountsIt)), logError));
 
   const corrected = (seen: Observation): Observation => {
     if (seen.reasonCode !== 'no-mount-unit' || resource === undefined) return seen;

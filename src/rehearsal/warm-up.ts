@@ -17,5 +17,6 @@ services: [corosync, pacemaker, pcsd]
 export function warmUp(): Promise<Rehearsal> {
   const { config } = readConfig([{ file: 'muster.yaml', text }]);
   if (config === undefined) throw new Error('the file of the warm-up is invalid');
+  // eslint-disable-next-line no-restricted-globals -- A fixed date reads no clock.
   return rehearse(config, fairWeather, { host: 'n1', version: '', startedAt: new Date(0) });
 }

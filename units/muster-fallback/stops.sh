@@ -107,7 +107,7 @@ second_stand_ins_of() { # UNITS
 with_second_stop() { # UNITS
   show_each "$fact_names" "$(second_stand_ins_of "$1")" | while read -r second facts; do
     read_facts "$facts"
-    [ "$active_state" = inactive ] && [ -z "$job_id" ] && [ "$active_exit" != 0 ] || continue
+    if [ "$active_state" != inactive ] || [ -n "$job_id" ] || [ "$active_exit" = 0 ]; then continue; fi
     unit=${second#*@*@}
     unit=${unit%.target.target}
     stopped_at=$active_exit
