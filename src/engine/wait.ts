@@ -268,11 +268,18 @@ export class Waits {
 
   /** Clears the way for a service. Returns the run's result if it must not start. */
   async beforeStart(service: Service, earlier: Verification): Promise<Ending | undefined> {
-    const held =
-      stackOf(this.#context) === 'down' && !this.queue.bootWait.isRequested && (await this.stopOrders.heldNow());
+    const held = await this.#heldByStop();
     if (held) return held;
     await this.queue.letThrough(service.unit);
+    // That may have waited for parking to end, and a new request would overrule a stop of that time.
+    const heldSince = this.queue.holds(service.unit) ? undefined : await this.#heldByStop();
+    if (heldSince) return heldSince;
     return this.waitsFor(service) ? this.#untilRequiredHold(service, earlier) : undefined;
+  }
+
+  async #heldByStop(): Promise<Ending | undefined> {
+    if (stackOf(this.#context) !== 'down' || this.queue.bootWait.isRequested) return undefined;
+    return this.stopOrders.heldNow();
   }
 
   /** Waits, with a new deadline, for the prerequisites in the service's `requires`. */

@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { fallbackUnit, noOrderNote, waitingTarget } from '../../src/gate/units.ts';
 import { clusterDaemons, corosync, pacemaker, pacemakerRemote } from '../../src/cluster/units.ts';
 import { failsAtFirst, lateBy, multiUser, needs, startsOfAll, waitsForData, withSbd } from '../gate/support/boot.ts';
@@ -250,6 +250,20 @@ test.each(['corosync', 'pacemaker'])(
     expect([(await one.run('up')).code, one.startsOf(pacemaker)]).toEqual([3, []]);
   },
 );
+
+test('a stop holds the node if it comes after the prerequisites, while muster still parks', async () => {
+  const node = await lateBy(90_500);
+  const { systemd, host } = node.world;
+  const stopAlone = systemd.stopAlone.bind(systemd);
+  vi.spyOn(systemd, 'stopAlone').mockImplementationOnce(async unit => {
+    await host.clock.sleep(5000, new AbortController().signal);
+    return stopAlone(unit);
+  });
+  node.systemctl(93_000, 'stop', corosync);
+  const { code, err } = await node.run('up');
+  expect([code, node.startsOf(pacemaker)]).toEqual([3, []]);
+  expect(err).toContain('all prerequisites met');
+});
 
 test('a stop of pacemaker while corosync starts holds the node', async () => {
   const one = await lateBy(5000);
