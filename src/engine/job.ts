@@ -2,6 +2,7 @@
 import { corosync, pacemaker } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
 import { waitsInFront } from '../config/plan.ts';
+import { bootUnit } from '../gate/units.ts';
 import { scope, timedOut, untilAborted, within } from '../lib/async.ts';
 import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
@@ -17,7 +18,7 @@ import {
   type UnitState,
 } from '../systemd/systemd.ts';
 import { jobInTheWay, whyNotStarted, whyRefused, type DownCode } from '../systemd/failures.ts';
-import { Wakeup, type RunContext } from './context.ts';
+import { isBoot, Wakeup, type RunContext } from './context.ts';
 
 /**
  * Asks systemd to start a unit, unless muster was told to stop. In that case it throws `Stopped` synchronously. Await
@@ -175,9 +176,19 @@ async function inQueue(context: RunContext, unit: string, job: Job, limit: Milli
   } catch (error) {
     // muster was told to stop, so cancel the queued job. But keep pacemaker's job, because corosync is up and must not
     // run without pacemaker.
-    if (unit !== pacemaker) await cancelQueued(context, unit, job);
+    if (unit !== pacemaker && !(await isRestartQueued(context))) await cancelQueued(context, unit, job);
     throw error;
   }
+}
+
+/** After `systemctl restart muster` the next run takes the job over. Without it, the units after it would start too early. */
+async function isRestartQueued(context: RunContext): Promise<boolean> {
+  const { ports, stop, finished } = context;
+  if (!isBoot(context) || stop.shuttingDown) return false;
+  const states = await within(ports.systemd.list([bootUnit]), cancelLimit, ports.clock, finished).catch(
+    logErrorAndUse([]),
+  );
+  return states !== timedOut && states.some(({ job }) => job?.type === 'restart');
 }
 
 /** Cancels a queued start job because muster was told to stop. A failure to cancel is ignored. */

@@ -113,7 +113,10 @@ export async function isOnlyPassedOn(unit: string, targets: readonly string[], s
   const { activeExitAt } = await systemd.unit(standInOf(unit));
   const sources = await findTargetsDownAt(activeExitAt, targets, systemd);
   if (sources.includes(waitingTarget)) return true;
-  return sources.length > 0 && isUp(await readSecondStandIn(unit, systemd));
+  if (sources.length === 0) return false;
+  // A later stop of the restored stand-in starts the second one again, so only its time shows that stop.
+  const second = await readSecondStandIn(unit, systemd);
+  return isUp(second) && second?.activeExitAt === 0;
 }
 
 /** Starts the stand-in again after a stop that was not meant for the unit, unless a second stop has followed. */

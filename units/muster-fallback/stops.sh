@@ -122,9 +122,13 @@ passed_on_to() { # UNITS THOSE_THAT_STOP_WITH_THE_CLUSTER
     stopped_at=$(property "$(stand_ins_of "$unit")" ActiveExitTimestampMonotonic)
     case $(source_down_at "$stopped_at" "$unit" "$2") in
       cluster) printf '%s\n' "$unit" ;;
-      dependency) second=$(second_stand_ins_of "$unit") && is_active "$second" && printf '%s\n' "$unit" ;;
+      dependency) second=$(second_stand_ins_of "$unit") && has_never_stopped "$second" && printf '%s\n' "$unit" ;;
     esac
   done
+}
+
+has_never_stopped() { # TARGET
+  is_active "$1" && [ "$(property "$1" ActiveExitTimestampMonotonic)" = 0 ]
 }
 
 # Prints `cluster`, `dependency` or nothing. The time 0 stands for any time of this boot.

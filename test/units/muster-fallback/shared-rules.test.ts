@@ -144,6 +144,12 @@ const queued: readonly Case[] = [
     { ...stopOf(app), ...noSecondStop, [standInOf(db)]: downBetween(21, 30) },
   ],
   ['was stopped after that unit', 'stays down', needsDb, { ...dbRunsAgain, ...secondStop }],
+  [
+    'was stopped after its stand-in was restored',
+    'stays down',
+    needsDb,
+    { ...dbRunsAgain, [secondStandInOf(app)]: downBetween(20, 21) },
+  ],
   ['may have been stopped after that unit', 'stays down', needsDb, dbRunsAgain],
   ['was stopped after the cluster', 'stays down', needsCluster, { ...clusterStop, ...secondStop }],
 ];

@@ -1,4 +1,5 @@
 /** A stop that systemd passes on to a unit neither costs it its start, nor hides a stop by a person. */
+import { expect } from 'vitest';
 import { patience, poll } from '../../../../harnesses/lab/poll.ts';
 import { bootHasEnded, bootWaits, untilWaitIsRecorded } from '../boot-phases.ts';
 import { neverStarts } from './checks.ts';
@@ -203,6 +204,17 @@ const stopsWhileUnparking: Life = {
       steps: [whileUnparking('stop app'), 'systemctl start pacemaker', withEnable('start', 'agent')],
       wanted: 'up',
       checks: [neverStarts('app.service'), warnsOfNoUnit],
+    },
+    {
+      title: 'a restart of muster in that moment cancels no job',
+      steps: [
+        'rm -f /usr/local/sbin/systemctl',
+        ...bootInto(bootHasEnded),
+        whileUnparking(`restart --no-block muster; ${until('journalctl -b -u muster | grep -q "interrupted after"')}`),
+        sanReturns,
+      ],
+      wanted: 'up',
+      checks: [async muster => expect(await muster.journal()).not.toContain('Dependency failed')],
     },
   ],
 };
