@@ -165,7 +165,7 @@ async function waitAndStart(context: RunContext, inquiry: Inquiry, waits: Waits)
   const stack = stackOf(context);
   // The cluster is already up, so checking the node's set-up for problems now delays no start.
   if (stack === 'running' && !context.recover) void inquiry.findings();
-  if (stack === 'corosync-alone') {
+  if (stack === 'corosync-alone' && hasPacemakerEnded(context)) {
     // Somebody may have stopped pacemaker while muster.service restarted.
     await untilAborted(stopOrders.heed(), stop.signal);
     if (stopOrders.held) return stopOrders.held;
@@ -197,6 +197,10 @@ async function waitAndStart(context: RunContext, inquiry: Inquiry, waits: Waits)
   const ending = disabled ?? conflict ?? (await inquiry.checkIfSlow(startInOrder(context, waits), slowStart));
   if (endsWell(ending)) await warnIfGivenUpTooSoon(context, queue.keptBoot, waits.missing);
   return ending;
+}
+
+function hasPacemakerEnded({ progress, lastOwnStop = 0 }: RunContext): boolean {
+  return (progress.facts.get(pacemaker)?.activeExitAt ?? 0) > lastOwnStop;
 }
 
 /**

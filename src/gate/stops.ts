@@ -116,7 +116,7 @@ export async function isOnlyPassedOn(unit: string, targets: readonly string[], s
   if (sources.length === 0) return false;
   // A later stop of the restored stand-in starts the second one again, so only its time shows that stop.
   const second = await readSecondStandIn(unit, systemd);
-  return isUp(second) && second?.activeExitAt === 0;
+  return isUp(second) && !(await isInThisBoot(second?.activeExitAt ?? 0, systemd));
 }
 
 /** Starts the stand-in again after a stop that was not meant for the unit, unless a second stop has followed. */

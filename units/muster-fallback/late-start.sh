@@ -17,6 +17,10 @@ has_only_own_jobs() {
   ! queued_units | grep -qvxE "$own_units"
 }
 
+is_anybody_requesting() {
+  is_run_in_progress || is_active muster-fallback.service || has_job muster-unpark.service
+}
+
 catch_up() {
   find_parked_list || return 0
   # `pcs cluster start` requests pacemaker while this runs after corosync. systemd merges the two jobs of this unit then.
@@ -29,9 +33,12 @@ catch_up() {
     mark_finished
     while cluster_is has_job; do sleep 1; done
   done
+  # A stop of a daemon that this node does not use may have ended muster-unpark.service.
+  if grep -qsE ' (needs|wants|follows)' "$parked" && ! is_anybody_requesting; then request 'needs|wants|follows'; fi
   if ! is_run_in_progress && grep -qs ' beyond' "$parked"; then
     # No order makes a web server wait for a parked mount any more, because remote-fs.target has been reached.
     wait_until 30 has_only_own_jobs
+    while cluster_is has_job; do sleep 1; done
     if cluster_is is_active; then request beyond; fi
   fi
   remove_marks

@@ -45,12 +45,15 @@ listed_with() { # PATTERN
   grep -sE " $1\$" "$parked" | sed 's/ .*//'
 }
 
-# Call this after `find_stops`. A stopped unit got no job, so it stays parked.
+# Call this after `start_owed`. A stopped unit got no job, so it stays parked.
 mark_queued() { # PATTERN
   [ -e "$parked" ] || return 0
-  requested=$(without "$stopped" "$(listed_with "($1)( enabled)?( watched)?")")
+  add_queued "$(without "$stopped" "$(listed_with "($1)( enabled)?( watched)?")")"
+}
+
+add_queued() { # UNITS
   while read -r unit words; do
-    if has_word "$requested" "$unit"; then words="${words% queued} queued"; fi
+    if has_word "$1" "$unit"; then words="$words queued"; fi
     printf '%s %s\n' "$unit" "$words"
   done <"$parked" | save_list
 }

@@ -71,7 +71,9 @@ start_owed() { # PATTERN
   [ -n "$units" ] || return 0
   printf 'requesting the parked units: %s\n' "$units"
   # A stop of the cluster may end this script. The list must then show that this stop took the jobs.
-  mark_queued "$1"
+  # A queued unit that has run before, or that nothing pulls in, would get no further start.
+  unstarted=$(show_each InactiveExitTimestampMonotonic "$units" | sed -n 's/ .*=0$//p')
+  add_queued "$(only "$unstarted" "$(listed_with 'enabled watched')")"
   # A unit that has failed again and again would be refused for its start limit.
   # shellcheck disable=SC2086
   systemctl reset-failed -- $units 2>/dev/null

@@ -128,7 +128,7 @@ passed_on_to() { # UNITS THOSE_THAT_STOP_WITH_THE_CLUSTER
 }
 
 has_never_stopped() { # TARGET
-  is_active "$1" && [ "$(property "$1" ActiveExitTimestampMonotonic)" = 0 ]
+  is_active "$1" && ! is_in_this_boot "$(property "$1" ActiveExitTimestampMonotonic)"
 }
 
 # Prints `cluster`, `dependency` or nothing. The time 0 stands for any time of this boot.

@@ -2,11 +2,11 @@ src/engine/job.ts:
   test: test/engine/run/stopping.test.ts
   queued-pacemaker-cancelled:
     means: an order to stop takes back the pacemaker that was requested, and corosync votes alone
-    code: if (unit !== pacemaker) await cancelQueued
+    code: if (unit !== pacemaker && !(await isRestartQueued(context))) await cancelQueued
     becomes: await cancelQueued
   queued-corosync-left:
     means: an order to stop leaves the queued start of corosync behind, which then comes up with nobody to see to pacemaker
-    code: if (unit !== pacemaker) await cancelQueued(context, unit, job);
+    code: if (unit !== pacemaker && !(await isRestartQueued(context))) await cancelQueued(context, unit, job);
     becomes: ''
   cancelled-pacemaker-counts-as-requested:
     means: the report of a stopped run says that pacemaker starts, whose job ended with that of corosync

@@ -173,6 +173,22 @@ describe('catch-up', () => {
     expect(node.run('catch-up')).toMatchObject({ at: 6, started: ['web.service'] });
   });
 
+  test('outlasts a slow restart of the cluster in that time', () => {
+    const node = startingNode();
+    clusterRuns(node);
+    node.set(escapedMount, queued);
+    node.at(2, () => node.set(pacemaker, { ActiveState: 'deactivating', ...queued }));
+    node.at(35, () => clusterRuns(node));
+    expect(node.run('catch-up', { seconds: 40 })).toMatchObject({ at: 35, started: ['web.service'] });
+  });
+
+  test('requests what an interrupted muster-unpark.service has left', () => {
+    const node = parkedNode('a.service needs');
+    clusterRuns(node);
+    node.set('muster-fallback.service', { ActiveState: 'inactive' });
+    expect(node.run('catch-up').started).toEqual(['a.service']);
+  });
+
   test('requests nothing if somebody stops the cluster while it waits for that mount', () => {
     const node = startingNode();
     clusterRuns(node);

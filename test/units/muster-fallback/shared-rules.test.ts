@@ -150,6 +150,12 @@ const queued: readonly Case[] = [
     needsDb,
     { ...dbRunsAgain, [secondStandInOf(app)]: downBetween(20, 21) },
   ],
+  [
+    'had such a stop before a soft-reboot',
+    'starts',
+    needsDb,
+    { ...dbRunsAgain, ...softReboot, [secondStandInOf(app)]: downBetween(9, 20) },
+  ],
   ['may have been stopped after that unit', 'stays down', needsDb, dbRunsAgain],
   ['was stopped after the cluster', 'stays down', needsCluster, { ...clusterStop, ...secondStop }],
 ];
