@@ -51,6 +51,7 @@ export function createWorld(options: WorldOptions): World {
   host.files.put('/needs/.folder');
   host.files.put('/proc/cmdline', { text: cmdline });
   host.files.remove('/run/systemd/container');
+  host.files.remove('/etc/corosync/corosync.conf');
 
   const active = new Set<string>();
   for (const { name } of own) {
