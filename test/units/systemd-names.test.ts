@@ -21,6 +21,8 @@ async function writtenUnits(): Promise<string> {
 
 const sources = ['src', 'units', 'deploy', 'docs']
   .flatMap(folder => readdirSync(root + folder, { recursive: true, encoding: 'utf8' }).map(name => `${folder}/${name}`))
+  // That file has the keys of networkd, which are no directives of units.
+  .filter(path => path !== 'src/outlook/network/unchecked.ts')
   .filter(path => /\.(ts|ya?ml|md|service|target|sh)$|\/muster-guard$|scripts\/\w+$/.test(path));
 const hints = sources.map(path => (path.endsWith('.ts') ? withoutComments(read(path)) : read(path))).join('\n');
 

@@ -21,7 +21,7 @@ export async function checkVotes(node: BootNode): Promise<Outcome> {
   if (missing.length === 0) return passed;
 
   const answer = await quorumLook(node.ports, node.signal);
-  if (answer.timedOut) throw new Error('corosync-quorumtool gave no answer');
+  if (answer.timedOut) throw new Error('no answer from corosync-quorumtool');
   const votes = quorumAfterLeaving(answer);
   if (votes === undefined) return cannotKnow('corosync-quorumtool does not report the votes');
   const { waitForAll, hasTwoNode } = quorumOptions((await readCorosyncConf(node.files)) ?? '');

@@ -33,7 +33,7 @@ export async function checkTransaction(node: BootNode): Promise<Outcome> {
   const stubs = mounts.map(({ mount }) => mount).join(' ');
   const result = await askOwner(withEmptyRun(script, stubs, 'default.target', ...units.map(({ name }) => name)), node);
   if (/^Failed to (initialize|start( up)?) manager/m.test(result.stderr))
-    return cannotKnow(`systemd-analyze cannot build the jobs of the boot: ${firstLineOf(result)}`);
+    return cannotKnow(`systemd cannot build the jobs of the boot: ${firstLineOf(result)}`);
 
   const lines = result.stderr.split('\n');
   const states = await node.states(units.map(({ name }) => name));

@@ -66,7 +66,7 @@ export async function examineCluster(running: Running, ports: Ports, signal: Abo
   if (ofPeers.obstacles.some(({ blocks }) => blocks)) return ofPeers;
   if (view === undefined) {
     if (ofPeers.failures || !running.units.includes(pacemaker)) return ofPeers;
-    return { ...unchecked('the resources', 'crm_mon gave no answer'), obstacles: ofPeers.obstacles };
+    return { ...unchecked('the resources', 'no answer from crm_mon'), obstacles: ofPeers.obstacles };
   }
   // A `ready:` of the file replaces the check that learns the name of this node.
   const node = running.node ?? (await askNodeName(ports, signal, timeout).catch(logError));

@@ -73,7 +73,7 @@ async function readMap(args: readonly string[], { commands }: Ports, signal: Abo
     signal,
     maxOutput: 4 * 1024 * 1024,
   });
-  if (exitCode !== 0) throw new Error('corosync-cmapctl gave no answer');
+  if (exitCode !== 0) throw new Error('no answer from corosync-cmapctl');
   return parseCmap(stdout);
 }
 

@@ -223,7 +223,7 @@ test('before pacemaker is there, install says when to run it again, and then hee
   const none = { ...off, loadState: 'loaded', unitFileState: 'disabled' } as const;
   const node = machine({ 'pacemaker.service': off, 'corosync.service': none, 'pcsd.service': none });
   expect(await node.install(plain)).toContainEqual(
-    expect.stringMatching(/^note: pacemaker\.service is missing.*once it is there: muster install/),
+    expect.stringMatching(/^note: pacemaker\.service is missing.*once that is fixed: muster install/),
   );
   expect(node.tree.text(enabledMark)).toBeUndefined();
 });

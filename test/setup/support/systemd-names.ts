@@ -11,7 +11,7 @@ export const directives = words(`
   Description DeviceAllow
   DevicePolicy Documentation Environment EnvironmentFile ExecCondition ExecReload ExecStart ExecStartPost ExecStartPre ExecStop ExecStopPost IPAddressDeny
   IgnoreOnIsolate IgnoreSIGPIPE KeyringMode KillMode KillSignal LimitMEMLOCK LockPersonality LogLevelMax MemoryDenyWriteExecute NoNewPrivileges NotifyAccess
-  OnFailure PartOf PrivateDevices PrivateMounts PrivateNetwork PrivateTmp ProtectControlGroups ProtectHome ProtectKernelModules
+  OnFailure Options PartOf PrivateDevices PrivateMounts PrivateNetwork PrivateTmp ProtectControlGroups ProtectHome ProtectKernelModules
   ProtectKernelTunables ProtectSystem ReadWritePaths RefuseManualStart RemainAfterExit RequiredBy Requires Requisite RequiresMountsFor Restart
   RestartPreventExitStatus RestartSec RestrictAddressFamilies RestrictNamespaces RestrictRealtime RestrictSUIDSGID RuntimeDirectory
   RuntimeDirectoryPreserve RuntimeMaxSec StandardOutput StartLimitIntervalSec StateDirectory StopWhenUnneeded SuccessExitStatus
