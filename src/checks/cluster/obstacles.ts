@@ -85,7 +85,7 @@ export async function examineCluster(running: Running, ports: Ports, signal: Abo
 async function unsavedCib({ commands, files }: Ports, signal: AbortSignal): Promise<Obstacle | undefined> {
   const ask = async (program: string, ...args: string[]): Promise<string> => {
     const result = await commands.run([program, ...args], { timeout, signal });
-    if (result.timedOut) throw new Error(`${program} gave no answer`);
+    if (result.timedOut) throw new Error(`no answer from ${program}`);
     return result.stdout;
   };
   const errors = ['-b', '-t', 'pacemaker-based', '-p', 'err', ...(await fromOwnUsers(pacemaker, files))];

@@ -310,5 +310,5 @@ test.each([
   const running = { units: ['corosync.service', 'pacemaker.service'], view: undefined };
   const slow = { ...ports, commands: { ...ports.commands, run } };
   const { failures: unchecked } = await host.clock.run(examineRunningNode(running, slow, new AbortController().signal));
-  expect(unchecked).toContainEqual(expect.objectContaining({ subject, failure: `${program} gave no answer` }));
+  expect(unchecked).toContainEqual(expect.objectContaining({ subject, failure: `no answer from ${program}` }));
 });
