@@ -117,9 +117,21 @@ leave_down() {
   mark_queued 'follows( late)?'
 }
 
+# `systemctl stop 'muster*'` stops the target too, but it also leaves a job for the fallback, which stops after the gate.
+was_opened_on_purpose() {
+  ! is_active muster-boot.target || return 1
+  # systemctl requests one stop after the other, so that job may still be to come.
+  wait_until 2 is_end_of_gate_clear
+  ! has_job muster-fallback.service
+}
+
+is_end_of_gate_clear() {
+  if is_in_cluster || ! cluster_is has_job; then return 0; fi
+  has_job muster-fallback.service || ! is_active muster-fallback.service || is_active muster-requested.target
+}
+
 gate_ended() {
-  # `systemctl stop 'muster*'` stops the target too, but it also leaves a job for the fallback, which stops after the gate.
-  is_active muster-boot.target || has_job muster-fallback.service || return 0
+  if was_opened_on_purpose; then return 0; fi
   # A fallback that cannot run would never start the parked jobs.
   case $(property muster-fallback.service Result) in exit-code | resources) return 0 ;; esac
   # systemd 239 calls a shutdown `starting` if the boot has not ended.

@@ -33,6 +33,8 @@ describe.each(phases)('$when', phase => {
     'systemctl stop muster',
     'systemctl stop muster muster-fallback',
     'systemctl stop "muster*"',
+    // A busy systemctl may send the stops of that pattern in this order, and this slowly.
+    'systemctl stop --no-block muster-boot.target muster-gate; sleep 0.5; systemctl stop "muster*"',
   ];
 
   for (const order of orders)

@@ -52,11 +52,33 @@ test.each<[string, (node: Machine) => void]>([
       node.set(fallbackUnit, { ...queued, JobType: 'stop' });
     },
   ],
+  [
+    'the stop of all units of muster reaches the fallback last',
+    node => {
+      node.set(bootTarget, inactive);
+      node.set(fallbackUnit, active);
+      node.at(1, () => node.set(fallbackUnit, { Job: '99', JobType: 'stop' }));
+    },
+  ],
 ])('the daemons are parked if %s', (_, prepare) => {
   const node = waitingNode();
   prepare(node);
   expect(node.run('gate-ended').orders).toContain(stopAlone(corosync, pacemaker));
   expect(node.lines(listPath)).toEqual(daemonLines);
+});
+
+test.each<[string, number, (node: Machine) => void]>([
+  ['the daemons are queued', 2, () => undefined],
+  ['somebody has requested them', 0, node => node.set(requestedTarget, active)],
+  ['they are parked', 0, node => node.set(pacemaker, inactive)],
+  ['corosync runs', 0, node => node.set(corosync, active)],
+  ['the fallback has ended', 0, node => node.set(fallbackUnit, inactive)],
+])('if %s, an opened gate waits %i s for a stop of the fallback', (_, seconds, prepare) => {
+  const node = waitingNode();
+  node.set(bootTarget, inactive);
+  node.set(fallbackUnit, active);
+  prepare(node);
+  expect(node.run('gate-ended')).toMatchObject({ status: 0, orders: [], at: seconds });
 });
 
 test('listed jobs go last first and before the daemons, except those that run or come beyond the boot', () => {
