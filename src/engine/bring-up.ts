@@ -3,7 +3,7 @@
  * By default muster leaves a stack running that does not become ready. `stack.attempts` makes muster stop it and try
  * again, and `stack.onFailure: stop` also stops it after the last attempt.
  */
-import { gateUnit } from '../gate/units.ts';
+import { gateUnit, waitingTarget } from '../gate/units.ts';
 import { abandonedLockspace } from '../cluster/dlm.ts';
 import { behindTheCluster, corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
 import { timedOut, untilAborted, within } from '../lib/async.ts';
@@ -165,7 +165,7 @@ async function waitAndStart(context: RunContext, inquiry: Inquiry, waits: Waits)
   const stack = stackOf(context);
   // The cluster is already up, so checking the node's set-up for problems now delays no start.
   if (stack === 'running' && !context.recover) void inquiry.findings();
-  if (stack === 'corosync-alone' && hasPacemakerEnded(context)) {
+  if (stack === 'corosync-alone' && (await wasStoppedAfterCorosyncBegan(context))) {
     // Somebody may have stopped pacemaker while muster.service restarted.
     await untilAborted(stopOrders.heed(), stop.signal);
     if (stopOrders.held) return stopOrders.held;
@@ -199,8 +199,12 @@ async function waitAndStart(context: RunContext, inquiry: Inquiry, waits: Waits)
   return ending;
 }
 
-function hasPacemakerEnded({ progress, lastOwnStop = 0 }: RunContext): boolean {
-  return (progress.facts.get(pacemaker)?.activeExitAt ?? 0) > lastOwnStop;
+/** muster-waiting.target also shows the stop of a pacemaker that was only queued. A start overrules an earlier stop. */
+async function wasStoppedAfterCorosyncBegan(context: RunContext): Promise<boolean> {
+  const { ports, progress, stop } = context;
+  if (!isBoot(context)) return false;
+  const target = await untilAborted(ports.systemd.unit(waitingTarget), stop.signal);
+  return target.activeExitAt > (progress.facts.get(corosync)?.inactiveExitAt ?? Infinity);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
-import { fallbackUnit, noOrderNote, waitingTarget } from '../../src/gate/units.ts';
+import { fallbackUnit, gateUnit, noOrderNote, waitingTarget } from '../../src/gate/units.ts';
 import { clusterDaemons, corosync, pacemaker, pacemakerRemote } from '../../src/cluster/units.ts';
 import { failsAtFirst, lateBy, multiUser, needs, startsOfAll, waitsForData, withSbd } from '../gate/support/boot.ts';
 import { event } from './support/needs.ts';
@@ -292,4 +292,16 @@ test.each([
   await one.pass(20_000);
   one.trigger = trigger;
   expect([(await one.run('up')).code, one.startsOf(pacemaker).length]).toEqual([0, 1]);
+});
+
+test.each([
+  { when: 'while corosync starts', stopAt: 2100, code: 3, starts: 0 },
+  { when: 'before somebody starts corosync', stopAt: 500, code: 0, starts: 1 },
+])('a stop of the queued pacemaker $when gives $code if muster runs only later', async ({ stopAt, code, starts }) => {
+  const node = await lateBy(0);
+  node.systemctl(stopAt, 'stop', pacemaker);
+  node.systemctl(2000, 'stop', gateUnit);
+  await node.pass(3000);
+  expect((await node.run('up')).code).toBe(code);
+  expect(node.startsOf(pacemaker)).toHaveLength(starts);
 });
