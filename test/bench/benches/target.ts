@@ -1,13 +1,23 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inTurn, type Bench, type Measured, type Scale } from '../bench.ts';
-import { pairedDifference, ratio } from '../figures.ts';
+import { pairedDifference, ratio, type Check, type Series } from '../figures.ts';
 import { Lab } from '../../harnesses/lab/lab.ts';
 import type { LabNode } from '../../harnesses/lab/lab-node.ts';
 import type { UnitFacts } from '../../harnesses/lab/unit-facts.ts';
+import { dropIn } from '../../tiers/lab/support/site.ts';
 import { addStorage, site } from '../support/cluster-node.ts';
 import { program } from '../support/programs.ts';
 
-const budget = { laterMs: 1_000, times: 1.4 };
+const budget = { laterMs: 1_000, timesEnabled: 1.4, timesMinimum: 1.3 };
+const minimum = 'only Node.js and corosync -t';
+/** Takes the place of `muster up`. It reads no file and checks no prerequisite, so no run of muster can be faster. */
+const minimumScript = `systemctl show --value --property=Job muster-gate.service >/run/gate-job &
+muster --version
+systemd-run --quiet --wait --pipe corosync -t
+wait
+read -r job </run/gate-job
+exec systemctl cancel "$job"
+`;
 /** Longer than a boot of an idle machine. A question to systemd before its end would delay it. */
 const quietFor = 5_000;
 
@@ -28,15 +38,17 @@ export const target: Bench = {
 async function compare(title: string, services: readonly string[], scale: Scale): Promise<Measured> {
   await using ownLab = await Lab.create();
   await using otherLab = await Lab.create();
-  const [own, enabled] = [ownLab.node('n1'), otherLab.node('n1')];
-  await own.write('/etc/muster/muster.yaml', `${site}services: [${services.join(', ')}]\n`);
-  await setUp(own, services, [...program.onNode, 'install']);
+  await using minimumLab = services.includes('pcsd') ? undefined : await Lab.create();
+  const [own, enabled, minimal] = [ownLab.node('n1'), otherLab.node('n1'), minimumLab?.node('n1')];
+  await setUpMuster(own, services);
   await setUp(enabled, services);
+  if (minimal) await setUpMinimum(minimal, services);
 
   const figure = `multi-user.target, ${title}`;
   const turns = await inTurn(scale.runs(10), {
     muster: async () => ({ [figure]: await timeToTarget(own) }),
     'systemctl enable': async () => ({ [figure]: await timeToTarget(enabled) }),
+    ...(minimal && { [minimum]: async () => ({ [figure]: await timeToTarget(minimal) }) }),
   });
   const times = [turns.of('muster', figure), turns.of('systemctl enable', figure)] as const;
   return {
@@ -48,9 +60,31 @@ async function compare(title: string, services: readonly string[], scale: Scale)
         unit: 'ms',
         atMost: budget.laterMs,
       },
-      { what: `beside systemctl enable, ${title}`, value: ratio(...times), unit: 'times', atMost: budget.times },
+      ...ratioChecks(title, ...times, minimal && turns.of(minimum, figure)),
     ],
   };
+}
+
+/** Without pcsd, the minimum uses up the budget beside the enabled node. So muster is held to that minimum there. */
+function ratioChecks(title: string, own: Series, enabled: Series, minimal: Series | undefined): Check[] {
+  const besideEnabled: Check = { what: `beside systemctl enable, ${title}`, value: ratio(own, enabled), unit: 'times' };
+  if (!minimal) return [{ ...besideEnabled, atMost: budget.timesEnabled }];
+  return [
+    besideEnabled,
+    { what: `${minimum}, beside systemctl enable`, value: ratio(minimal, enabled), unit: 'times' },
+    { what: `beside ${minimum}`, value: ratio(own, minimal), unit: 'times', atMost: budget.timesMinimum },
+  ];
+}
+
+async function setUpMuster(node: LabNode, services: readonly string[]): Promise<void> {
+  await node.write('/etc/muster/muster.yaml', `${site}services: [${services.join(', ')}]\n`);
+  await setUp(node, services, [...program.onNode, 'install']);
+}
+
+async function setUpMinimum(node: LabNode, services: readonly string[]): Promise<void> {
+  await setUpMuster(node, services);
+  await node.write('/etc/minimum.sh', minimumScript);
+  await dropIn(node, 'muster.service', '[Service]\nExecStart=\nExecStart=/bin/sh /etc/minimum.sh\n');
 }
 
 async function setUp(node: LabNode, services: readonly string[], install?: readonly string[]): Promise<void> {
