@@ -37,11 +37,11 @@ unheard_limit=15
 crash_limit=5
 query_retries=3
 
-. ./words.sh
+. ./word-sets.sh
 . ./systemd.sh
-. ./list.sh
+. ./parked-list.sh
 . ./stops.sh
-. ./owed.sh
+. ./pending-starts.sh
 . ./once.sh
 . ./late-start.sh
 . ./gate.sh

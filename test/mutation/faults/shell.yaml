@@ -14,7 +14,7 @@ units/muster-fallback/holds.sh:
     code: grep -qs "^$unit own"
     becomes: grep -qsx "$unit own"
 
-units/muster-fallback/owed.sh:
+units/muster-fallback/pending-starts.sh:
   test: test/units/muster-fallback/shared-rules.test.ts
   shell-finished-unit-owed:
     means: a unit that has finished without the cluster runs a second time
