@@ -171,7 +171,7 @@ describe('before corosync', () => {
     for (const content of model.powerCuts()) expect(content).toMatchObject({ running: 'run-2\n' });
   });
 
-  it('without a block left on the disk leaves the mark without its text', () => {
+  it('leaves an empty mark on a full disk', () => {
     const node = machine(stopped);
     expect(node.run('running', { fails: 'mv' })).toBe(1);
     expect(node.said).toContain('<3>');
@@ -183,7 +183,7 @@ describe('before corosync', () => {
     expect(readFileSync(join(full.folder, 'running'), 'utf8')).toBe('');
   });
 
-  it('says so when the disk takes nothing', () => {
+  it('says so when it cannot write to the disk', () => {
     const node = machine(stopped);
     expect(node.run('running', { fails: 'sync' })).toBe(1);
     expect(node.said).toMatch(/<3>.*to the disk/);
@@ -281,7 +281,7 @@ describe('killed at each of its commands', () => {
   });
 });
 
-it('refuses a word that it does not know', () => {
+it('refuses an unknown verb', () => {
   const node = machine(unclean);
   expect(node.run('stop')).toBe(1);
   expect(node.content()).toEqual(unclean);

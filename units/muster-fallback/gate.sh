@@ -1,7 +1,7 @@
 # Parks the jobs behind the gate, and opens it.
 
 # Parks what still stands behind the gate.
-empty_gate() {
+park_gated_jobs() {
   may_park || return 0
   mkdir -p "$folder"
   gated=$(units_in "$gate" Before | grep -v '\.target$')
@@ -26,7 +26,7 @@ park_listed() {
   while read -r unit words; do
     if has_word "$waiting" "$unit" && ! has_word "$words" beyond; then
       words=${words% queued}
-      if ! has_word "$words" own && ! has_word "$words" watched && start_stand_ins "$unit"; then words="$words watched"; fi
+      if ! has_word "$words" own && ! has_word "$words" watched && start_stop_markers "$unit"; then words="$words watched"; fi
       is_left_for_later "$unit" "$words" || last_first="$unit $last_first"
     fi
     lines="$lines$unit $words
@@ -35,11 +35,11 @@ park_listed() {
   printf %s "$lines" | save_list
   [ -n "$last_first" ] || return 0
   stop_alone "$last_first" || cancel_refusing "$(without "$gated" "$last_first")"
-  # A stop of the cluster in this moment has reached the stand-ins through the jobs, but it was not meant for the units.
-  if [ -n "$was_waiting" ] && ! is_active muster-waiting.target; then restore_stand_ins "$last_first"; fi
+  # A stop of the cluster in this moment has reached the stop markers through the jobs, but it was not meant for the units.
+  if [ -n "$was_waiting" ] && ! is_active muster-waiting.target; then restore_stop_markers "$last_first"; fi
 }
 
-# The services of the file go after the daemons. muster takes no stop for an order that follows that of a required unit.
+# The services of the file go after the daemons. muster takes no stop for a request that follows that of a required unit.
 is_left_for_later() { # UNIT WORDS
   has_word "$daemons" "$1" || { has_word "$2" own && has_word "$gated" "$1"; }
 }
@@ -60,7 +60,7 @@ park_the_rest() {
   true >"$folder/unpark"
 }
 
-# No stop here may reach muster-waiting.target, because it would hide an order to stop the cluster in the same moment.
+# No stop here may reach muster-waiting.target, because it would hide a request to stop the cluster in the same moment.
 stop_gated() { # UNITS
   [ -n "$1" ] || return 0
   gated_daemons=$(only "$daemons" "$1")
@@ -109,11 +109,11 @@ let_through() {
 # The cluster stays down. Units that are only ordered after it start, as they do on a disabled node. They stay on the list,
 # because they may fail without the cluster.
 leave_down() {
-  empty_gate
+  park_gated_jobs
   open_gate
   [ -e "$parked" ] || return 0
   park_stopped_jobs
-  start_owed 'follows( late)?( enabled)?( watched)?'
+  start_pending 'follows( late)?( enabled)?( watched)?'
   mark_queued 'follows( late)?'
 }
 
@@ -136,5 +136,5 @@ gate_ended() {
   case $(property muster-fallback.service Result) in exit-code | resources) return 0 ;; esac
   # systemd 239 calls a shutdown `starting` if the boot has not ended.
   if [ "$(systemctl is-system-running)" = stopping ] || has_job shutdown.target; then return 0; fi
-  find_parked_list && empty_gate
+  find_parked_list && park_gated_jobs
 }

@@ -3,10 +3,10 @@
 # The copies in /run work without the files of muster, until the cluster has started or the node reboots.
 hand_back() {
   find_parked_list || return 0
-  empty_gate
+  park_gated_jobs
   open_gate
   if [ ! -e "$parked" ] || cluster_is is_active; then
-    remove_stand_ins
+    remove_stop_markers
     return 0
   fi
   cp "$0" "$folder/muster-fallback" || return
@@ -33,20 +33,20 @@ remove_handed_back() {
   done
   for unit in $handed_back muster.service; do rm -f "$runtime_units/$unit"; done
   rm -f "$folder/muster-fallback"
-  remove_stand_ins
+  remove_stop_markers
   systemctl daemon-reload
   if is_active muster.service && [ "$(property muster.service LoadState)" = not-found ]; then
     systemctl stop --no-block --job-mode=ignore-dependencies muster.service
   fi
 }
 
-remove_stand_ins() {
+remove_stop_markers() {
   rm -f "$folder/waited.$boot"
-  # A run that is still in progress would take the end of a stand-in for a stop.
+  # A run that is still in progress would take the end of a stop marker for a stop.
   if is_run_in_progress; then return 0; fi
   rm -f "$folder/watched.$boot"
   # That file lacks the units that an earlier version has parked, and those from before a soft-reboot.
   find "$runtime_units" -name 70-muster.conf -delete 2>/dev/null
-  # The end of a stand-in starts its second one.
-  for _ in first second; do systemctl stop --job-mode=ignore-dependencies "$(stand_ins_of '*')"; done
+  # The end of a stop marker starts its second one.
+  for _ in first second; do systemctl stop --job-mode=ignore-dependencies "$(stop_marker_names '*')"; done
 }

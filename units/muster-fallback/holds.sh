@@ -63,13 +63,13 @@ is_disabled_since() {
 }
 
 # These targets stop with the daemons and with muster.service, even if those have not started yet.
-was_told_to_stop() {
+was_stop_requested() {
   is_stopped muster-waiting.target || is_stopped muster-wanted.target
 }
 
 why_left_down() {
   if is_in_cluster; then return; fi
-  if was_told_to_stop; then
+  if was_stop_requested; then
     echo 'somebody has stopped it'
   elif is_disabled_since; then
     echo 'it is disabled'

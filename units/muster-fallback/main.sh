@@ -32,8 +32,8 @@ own_units=$own_units'|muster-(waiting|requested|boot|stop-order|wanted|starts)\.
 # In seconds.
 unable_limit=15
 silence_limit=120
-unheard_limit=15
-# Attempts in a row that gave signs of life and then died.
+unanswered_limit=15
+# Invocations in a row that sent heartbeats and then died.
 crash_limit=5
 query_retries=3
 

@@ -28,7 +28,7 @@ request() { # PATTERN
   [ -e "$parked" ] || return 0
   park_stopped_jobs
   pattern="($1)( enabled)?( watched)?( queued)?"
-  if ! start_owed "$pattern"; then
+  if ! start_pending "$pattern"; then
     # systemd refuses a start while something stops. The next start of the cluster brings what has not run by then.
     mark_queued "$1"
     return
@@ -45,7 +45,7 @@ listed_with() { # PATTERN
   grep -sE " $1\$" "$parked" | sed 's/ .*//'
 }
 
-# Call this after `start_owed`. A stopped unit got no job, so it stays parked.
+# Call this after `start_pending`. A stopped unit got no job, so it stays parked.
 mark_queued() { # PATTERN
   [ -e "$parked" ] || return 0
   add_queued "$(without "$stopped" "$(listed_with "($1)( enabled)?( watched)?")")"

@@ -1,7 +1,7 @@
 # Decides which waiting units still have to start, and requests them. src/gate/owed.ts has the same rules.
 
 # Prints the units that are parked, have lost their job, or have failed without the cluster. Fails if systemd is silent.
-find_owed() { # LINES
+find_pending_starts() { # LINES
   described=$(show_each "$fact_names" "$(printf '%s\n' "$1" | sed 's/ .*//')") || return
   printf '%s\n' "$1" | {
     # A here-document would need a writable /tmp in bash, so the arguments hold the facts, one line each.
@@ -11,13 +11,13 @@ find_owed() { # LINES
     IFS=$blanks
     while read -r unit words; do
       read_facts "$1" && shift
-      if is_owed "$unit" "$words"; then printf '%s\n' "$unit"; fi
+      if needs_start "$unit" "$words"; then printf '%s\n' "$unit"; fi
     done
   }
 }
 
 # This and the next functions judge the unit of the last `read_facts`.
-is_owed() { # UNIT WORDS
+needs_start() { # UNIT WORDS
   [ -z "$job_id" ] && [ "$load_state" != masked ] || return 1
   if has_word "$2" enabled && [ "$file_state" = disabled ]; then return 1; fi
   if has_failed; then
@@ -61,12 +61,12 @@ awaited_daemons() { # UNIT WORDS
 }
 
 # Requests those units of the list whose words match, in their order. Sets `stopped`.
-start_owed() { # PATTERN
+start_pending() { # PATTERN
   stopped=
   due=$(grep -sE " ($1)\$" "$parked") || return 0
   find_stops
   # This comes last, so that a silent systemd is not taken for one that knows of no stop.
-  units=$(find_owed "$due") || return
+  units=$(find_pending_starts "$due") || return
   units=$(without "$stopped" "$units")
   [ -n "$units" ] || return 0
   printf 'requesting the parked units: %s\n' "$units"

@@ -3,18 +3,18 @@
 passes_stop_to=ConsistsOf,RequiredBy,BoundBy,RequisiteOf,PropagatesStopTo
 gets_stop_from=PartOf,Requires,BindsTo,Requisite,StopPropagatedFrom
 
-stand_ins_of() { # UNITS
-  for each in $1; do printf 'parked-by-muster@%s.target\n' "$each"; done
+stop_marker_names() { # UNITS
+  for marked_unit in $1; do printf 'parked-by-muster@%s.target\n' "$marked_unit"; done
 }
 
 # The job mode keeps them from waiting for a stop of muster-waiting.target, which may wait for this script.
-start_stand_ins() { # UNITS
+start_stop_markers() { # UNITS
   # shellcheck disable=SC2046
-  [ -z "$1" ] || systemctl start --job-mode=ignore-dependencies $(stand_ins_of "$1")
+  [ -z "$1" ] || systemctl start --job-mode=ignore-dependencies $(stop_marker_names "$1")
 }
 
-with_ended_stand_in() { # UNITS
-  show_each ActiveState,Job,LoadState "$(stand_ins_of "$1")" |
+with_stopped_marker() { # UNITS
+  show_each ActiveState,Job,LoadState "$(stop_marker_names "$1")" |
     sed -n '/Job=[1-9]/d; /LoadState=loaded/ s/^parked-by-muster@\([^ ]*\)\.target .*ActiveState=inactive.*/\1/p'
 }
 
@@ -25,7 +25,7 @@ watched_units() {
 
 stop_times() {
   watched=$(watched_units)
-  show_each ActiveExitTimestampMonotonic "$watched $(stand_ins_of "$watched")"
+  show_each ActiveExitTimestampMonotonic "$watched $(stop_marker_names "$watched")"
 }
 
 # Sets `stopped` to the units that stay down, and `pulling` to those whose ordinary start would start one of them.
@@ -33,27 +33,27 @@ find_stops() {
   known_stops=$(stop_times)
   own=$(sed -n 's/ own.*//p' "$parked")
   down=$(those_down "$(without "$own" "$(watched_units)")")
-  rivals=$(units_in "$down" Conflicts,ConflictedBy)
-  running_rivals=$(without "$(those_down "$rivals")" "$rivals")
-  origins=$(with_ended_stand_in "$down")
-  for unit in $(units_in "$running_rivals" Conflicts,ConflictedBy); do
+  conflicting=$(units_in "$down" Conflicts,ConflictedBy)
+  running_conflicting=$(without "$(those_down "$conflicting")" "$conflicting")
+  origins=$(with_stopped_marker "$down")
+  for unit in $(units_in "$running_conflicting" Conflicts,ConflictedBy); do
     if has_word "$down" "$unit"; then origins="$origins $unit"; fi
   done
   stopped=$(without "$own" "$(reach "$origins" "$passes_stop_to" those_down)")
   pulling=$(without "$own $stopped" "$(reach "$stopped" WantedBy,RequiredBy,BoundBy those_not_active)")
 }
 
-# Marks the units that have lost their job to a stop as parked. Their stand-ins start again, unless the stop was theirs.
+# Marks the units that have lost their job to a stop as parked. Their stop markers start again, unless the stop was theirs.
 park_stopped_jobs() {
   [ -e "$parked" ] || return 0
   park_bound_units
-  reached=$(with_ended_stand_in "$(sed -n 's/ .* watched queued$//p' "$parked")")
+  reached=$(with_stopped_marker "$(sed -n 's/ .* watched queued$//p' "$parked")")
   jobless=$(show_each InactiveExitTimestampMonotonic "$(those_down "$reached")" | while read -r unit fact; do
     is_in_this_boot "${fact#*=}" || printf '%s\n' "$unit"
   done)
   [ -n "$jobless" ] || return 0
   with_cluster=$(reach "$daemons" "$passes_stop_to")
-  restore_stand_ins "$(passed_on_to "$jobless" "$with_cluster")"
+  restore_stop_markers "$(passed_on_to "$jobless" "$with_cluster")"
   while read -r unit role words; do
     if has_word "$jobless" "$unit"; then
       words=${words% queued}
@@ -67,8 +67,8 @@ park_stopped_jobs() {
 park_bound_units() {
   unjudged=$(listed_with 'needs( queued)?' | grep -xFf "$folder/watched.$boot" 2>/dev/null) || return 0
   for bound in $(those_down "$unjudged"); do
-    if has_job "$(stand_ins_of "$bound")"; then continue; fi
-    if [ -n "$(with_ended_stand_in "$bound")" ] && ! has_own_stop "$bound"; then restore_stand_ins "$bound"; fi
+    if has_job "$(stop_marker_names "$bound")"; then continue; fi
+    if [ -n "$(with_stopped_marker "$bound")" ] && ! has_own_stop "$bound"; then restore_stop_markers "$bound"; fi
     while read -r unit words; do
       [ "$unit" != "$bound" ] || words='needs watched'
       printf '%s %s\n' "$unit" "$words"
@@ -83,8 +83,8 @@ has_own_stop() { # BOUND_UNIT
 }
 
 has_stopped_before_bound_target() { # BOUND_UNIT
-  stopped_at=$(property "$(stand_ins_of "$1")" ActiveExitTimestampMonotonic)
-  [ "${stopped_at:-0}" != 0 ] && ! was_down_at "$(stand_ins_of "bound-like-$1")" "$stopped_at"
+  stopped_at=$(property "$(stop_marker_names "$1")" ActiveExitTimestampMonotonic)
+  [ "${stopped_at:-0}" != 0 ] && ! was_down_at "$(stop_marker_names "bound-like-$1")" "$stopped_at"
 }
 
 had_its_jobs() { # BOUND_UNIT THOSE_THAT_STOP_WITH_THE_CLUSTER
@@ -93,19 +93,19 @@ had_its_jobs() { # BOUND_UNIT THOSE_THAT_STOP_WITH_THE_CLUSTER
 }
 
 # The second test finds a stop that has come between the first one and the start.
-restore_stand_ins() { # UNITS
+restore_stop_markers() { # UNITS
   restored=$(without "$(with_second_stop "$1")" "$1")
-  start_stand_ins "$restored"
-  stop_alone "$(stand_ins_of "$(with_second_stop "$restored")")"
+  start_stop_markers "$restored"
+  stop_alone "$(stop_marker_names "$(with_second_stop "$restored")")"
 }
 
 # One name that is too long would fail the query for all of them.
-second_stand_ins_of() { # UNITS
-  stand_ins_of "$(stand_ins_of "$1")" | grep -vE '.{256}'
+second_stop_marker_names() { # UNITS
+  stop_marker_names "$(stop_marker_names "$1")" | grep -vE '.{256}'
 }
 
 with_second_stop() { # UNITS
-  show_each "$fact_names" "$(second_stand_ins_of "$1")" | while read -r second facts; do
+  show_each "$fact_names" "$(second_stop_marker_names "$1")" | while read -r second facts; do
     read_facts "$facts"
     if [ "$active_state" != inactive ] || [ -n "$job_id" ] || [ "$active_exit" = 0 ]; then continue; fi
     unit=${second#*@*@}
@@ -119,10 +119,10 @@ with_second_stop() { # UNITS
 # Prints those of the units whose stop was meant for the cluster, or provably only for a dependency.
 passed_on_to() { # UNITS THOSE_THAT_STOP_WITH_THE_CLUSTER
   for unit in $1; do
-    stopped_at=$(property "$(stand_ins_of "$unit")" ActiveExitTimestampMonotonic)
+    stopped_at=$(property "$(stop_marker_names "$unit")" ActiveExitTimestampMonotonic)
     case $(source_down_at "$stopped_at" "$unit" "$2") in
       cluster) printf '%s\n' "$unit" ;;
-      dependency) second=$(second_stand_ins_of "$unit") && has_never_stopped "$second" && printf '%s\n' "$unit" ;;
+      dependency) second=$(second_stop_marker_names "$unit") && has_never_stopped "$second" && printf '%s\n' "$unit" ;;
     esac
   done
 }
@@ -136,7 +136,7 @@ source_down_at() { # TIME UNIT THOSE_THAT_STOP_WITH_THE_CLUSTER
   if has_word "$3" "$2" && was_down_at muster-waiting.target "$1"; then echo cluster && return; fi
   watched=$(watched_units)
   for source in $(without "$(reach "$2" "$passes_stop_to")" "$(reach "$2" "$gets_stop_from")"); do
-    if has_word "$watched" "$source" && was_down_at "$(stand_ins_of "$source")" "$1"; then echo dependency && return; fi
+    if has_word "$watched" "$source" && was_down_at "$(stop_marker_names "$source")" "$1"; then echo dependency && return; fi
   done
 }
 
@@ -151,6 +151,6 @@ was_down_at() { # TARGET TIME
     return
   fi
   [ "$1" = muster-waiting.target ] && [ "$active_enter" -ge "$2" ] || return 1
-  read_facts "$(show_each "$fact_names" "$(stand_ins_of "$1")")"
+  read_facts "$(show_each "$fact_names" "$(stop_marker_names "$1")")"
   [ "$active_exit" -le "$2" ] && is_in_this_boot "$active_exit"
 }

@@ -1,7 +1,7 @@
 # Asks systemd about units and jobs.
 
 # Repeats a query that systemd has not answered, as during a re-exec. Only that gives the status 1.
-ask() { # COMMAND...
+with_retries() { # COMMAND...
   retries_left=$query_retries
   while true; do
     reply=$("$@")
@@ -14,7 +14,7 @@ ask() { # COMMAND...
 }
 
 property() { # UNIT NAME
-  ask systemctl show --value --property="$2" -- "$1"
+  with_retries systemctl show --value --property="$2" -- "$1"
 }
 
 has_job() { # UNIT
@@ -22,7 +22,7 @@ has_job() { # UNIT
 }
 
 is_active() { # UNIT...
-  ask systemctl --quiet is-active -- "$@"
+  with_retries systemctl --quiet is-active -- "$@"
 }
 
 is_up_or_queued() { # UNIT
@@ -48,7 +48,7 @@ is_in_cluster() {
 units_in() { # UNITS PROPERTIES
   [ -n "$1" ] || return 0
   # shellcheck disable=SC2086
-  without '' "$(ask systemctl show --value --property="$2" -- $1 | tr ' ' '\n' | sed '/^"/ { s/"//g; s/\\\\/\\/g; }')" | tr ' ' '\n'
+  without '' "$(with_retries systemctl show --value --property="$2" -- $1 | tr ' ' '\n' | sed '/^"/ { s/"//g; s/\\\\/\\/g; }')" | tr ' ' '\n'
 }
 
 # Prints `UNIT NAME=VALUE...` for each unit. One call asks for all of them, because corosync may be waiting.
@@ -57,7 +57,7 @@ show_each() { # PROPERTIES UNITS
   # shellcheck disable=SC2086
   set -- $2
   [ $# -gt 0 ] || return 0
-  answer=$(ask systemctl show --property="$asked" -- "$@") || return
+  answer=$(with_retries systemctl show --property="$asked" -- "$@") || return
   printf '%s\n\n' "$answer" | for name; do
     while read -r line && [ -n "$line" ]; do name="$name $line"; done
     printf '%s\n' "$name"
@@ -111,11 +111,11 @@ reach() { # UNITS PROPERTIES [FILTER]
 }
 
 queued_units() {
-  ask systemctl list-jobs --no-legend --full | while read -r _ unit _; do printf '%s\n' "$unit"; done
+  with_retries systemctl list-jobs --no-legend --full | while read -r _ unit _; do printf '%s\n' "$unit"; done
 }
 
 with_waiting_start() {
-  ask systemctl list-jobs --no-legend --full | while read -r _ unit type job_state _; do
+  with_retries systemctl list-jobs --no-legend --full | while read -r _ unit type job_state _; do
     [ "$type $job_state" != 'start waiting' ] || printf '%s\n' "$unit"
   done
 }

@@ -2,7 +2,7 @@
 
 fall_back() { # REASON
   left_down=$(why_left_down)
-  # Each further attempt of muster would start this unit again, and hide its failure.
+  # Each further invocation of muster would start this unit again, and hide its failure.
   [ "$(property muster.service ActiveState)" != activating ] || systemctl stop --no-block muster.service
   if [ -n "$left_down" ]; then
     message="$1, and the cluster stays down on this node because $left_down"
@@ -22,13 +22,13 @@ fall_back() { # REASON
   exit 1
 }
 
-read_sign() {
-  sign=
-  { read -r sign <"$folder/life"; } 2>/dev/null
+read_heartbeat() {
+  heartbeat=
+  { read -r heartbeat <"$folder/life"; } 2>/dev/null
 }
 
 # Sets `state`: ended, pausing, queued, running or unable.
-look_at_muster() {
+read_muster_state() {
   shown=$(systemctl show --property=ActiveState,InvocationID,Job,MainPID muster.service) || return 1
   earlier=$invocation job='' has_died=''
   for line in $shown; do
@@ -39,13 +39,13 @@ look_at_muster() {
       MainPID=*) pid=${line#*=} ;;
     esac
   done
-  read_sign
-  word=${sign%% *}
-  if [ -n "$earlier" ] && [ "$invocation" != "$earlier" ]; then note_end_of_attempt; fi
-  [ "${sign##* }" = "${invocation:-none}" ] || word=
+  read_heartbeat
+  word=${heartbeat%% *}
+  if [ -n "$earlier" ] && [ "$invocation" != "$earlier" ]; then count_ended_invocation; fi
+  [ "${heartbeat##* }" = "${invocation:-none}" ] || word=
 
   if [ "$pid" != 0 ]; then
-    # A muster that crashes again and again may have a process at every look.
+    # A muster that crashes again and again may have a process at every poll.
     if [ "$word" = unable ] || [ -n "$has_died" ]; then state=unable; else state=running; fi
   elif [ "$active" = deactivating ]; then
     state=pausing
@@ -53,16 +53,16 @@ look_at_muster() {
     if [ "$word" = again ]; then state=pausing; else state=unable; fi
   elif [ -n "$job" ]; then
     if is_other_job_running; then state=queued; else state=unable; fi
-  elif [ "$word" = ended ] || was_told_to_stop; then
+  elif [ "$word" = ended ] || was_stop_requested; then
     state=ended
   else
     state=unable
   fi
 }
 
-# An attempt that ends in order says so in its last sign.
-note_end_of_attempt() {
-  case $sign in
+# An invocation that ends cleanly says so in its last heartbeat.
+count_ended_invocation() {
+  case $heartbeat in
     "again "*" $earlier" | "ended "*" $earlier") crashes=0 ;;
     "alive "*" $earlier") has_died=yes crashes=$((crashes + 1)) ;;
     *) has_died=yes ;;
@@ -89,37 +89,37 @@ count_time() {
   measure_step
   [ "$state" != queued ] || return 0
   silent=$((silent + step))
-  # The count begins with the first look that finds muster unable, because it may have run until just before.
+  # The count begins with the first poll that finds muster unable, because it may have run until just before.
   if [ -n "$unable" ]; then unable=$((unable + step)); elif [ "$state" = unable ]; then unable=0; fi
-  if [ "$sign" != "$last_sign" ] && [ "${sign%% *}" != unable ]; then silent=0 unable=; fi
-  last_sign=$sign
+  if [ "$heartbeat" != "$last_heartbeat" ] && [ "${heartbeat%% *}" != unable ]; then silent=0 unable=; fi
+  last_heartbeat=$heartbeat
 }
 
-# A wait may last for days. So once the boot has ended, systemd is not asked while the process of muster gives signs.
+# A wait may last for days. So once the jobs are parked, systemd is not asked while the process of muster sends heartbeats.
 is_alive() {
   [ -z "$gate_job" ] || return 1
-  read_sign
-  [ "$state" = running ] && [ "$sign" != "${sign#alive }" ] && [ -d "$root/proc/$pid" ] && [ "$silent" -lt 1000 ]
+  read_heartbeat
+  [ "$state" = running ] && [ "$heartbeat" != "${heartbeat#alive }" ] && [ -d "$root/proc/$pid" ] && [ "$silent" -lt 1000 ]
 }
 
 # Fails if systemd does not answer, as during a re-exec. To end the watch then would open the gate.
-look() {
+poll() {
   [ -n "$parked" ] || find_parked_list || return 1
   gate_job=$(property "$gate" Job) || return 1
   # muster writes the list before it opens the gate.
   case $gate_job in '' | 0) gate_job='' && [ -e "$parked" ] || exit 0 ;; esac
-  look_at_muster || return 1
+  read_muster_state || return 1
   [ -n "$gate_job" ] || return 0
   # The gate has nothing to hold back from a node that votes already.
-  if [ "$state" != running ] && is_in_cluster; then open_gate; else hear_request; fi
+  if [ "$state" != running ] && is_in_cluster; then open_gate; else handle_start_request; fi
 }
 
-# Somebody's start of a daemon waits behind the gate. muster gets one look's time to let it through by itself.
-hear_request() {
+# Somebody's start of a daemon waits behind the gate. muster gets one poll's time to let it through by itself.
+handle_start_request() {
   if ! is_active muster-requested.target; then
-    is_request_old='' listens='' unheard=0
+    is_request_old='' listens='' unanswered=0
     # A request in the first seconds may come from a timer. So without muster, only one counts that follows its failure.
-    if is_muster_deaf && [ -z "$(why_held)" ]; then listens=yes; fi
+    if is_muster_unresponsive && [ -z "$(why_held)" ]; then listens=yes; fi
   elif [ -n "$listens" ] || is_stopped muster-waiting.target || grep -qs "^$gate_job " "$folder/boot-waits.$boot"; then
     if [ -n "$is_request_old" ] || [ "$state" != running ]; then let_through; fi
     is_request_old=yes
@@ -128,14 +128,14 @@ hear_request() {
   fi
 }
 
-# Counts the looks since an early request. A working muster heeds or cancels it within seconds, unless other jobs still run.
+# Counts the polls since an early request. A working muster grants or cancels it within seconds, unless other jobs still run.
 is_muster_stuck() {
   [ "$state" = running ] || return 1
-  if [ "$silent" -lt 1000 ] && is_other_job_running; then unheard=0; else unheard=$((unheard + 1)); fi
-  [ "$unheard" -ge "$unheard_limit" ]
+  if [ "$silent" -lt 1000 ] && is_other_job_running; then unanswered=0; else unanswered=$((unanswered + 1)); fi
+  [ "$unanswered" -ge "$unanswered_limit" ]
 }
 
-is_muster_deaf() {
+is_muster_unresponsive() {
   [ "$state" = unable ] || [ "$state" = ended ] || [ "$silent" -ge 1000 ]
 }
 
@@ -149,10 +149,10 @@ is_starting_or_up() { # UNIT
 }
 
 end_watch() {
-  # A gate that is ending either parks the jobs or lets them run. A later look shows which.
+  # A gate that is ending either parks the jobs or lets them run. A later poll shows which.
   [ "$(property "$gate" ActiveState)" != deactivating ] || return 0
-  # Between two attempts, no process of muster hears of an order to stop.
-  if was_told_to_stop && grep -qs '^muster waits' "$login_message"; then rm -f "$login_message"; fi
+  # Between two invocations, no process of muster learns of a request to stop.
+  if was_stop_requested && grep -qs '^muster waits' "$login_message"; then rm -f "$login_message"; fi
   if ! cluster_is is_starting_or_up; then
     leave_down
     exit 0
@@ -167,26 +167,26 @@ end_watch() {
 }
 
 watch() {
-  state='' sign='' last_sign='' invocation='' parked='' gate_job='' silent=0 unable='' crashes=0
-  listens='' is_request_old='' unheard=0 pause=1 quiet_looks=0
-  # The next look repeats a query, and the time limits count on short looks.
+  state='' heartbeat='' last_heartbeat='' invocation='' parked='' gate_job='' silent=0 unable='' crashes=0
+  listens='' is_request_old='' unanswered=0 pause=1 quiet_polls=0
+  # The next poll repeats a query, and the time limits count on short polls.
   query_retries=0
   # The note tells `muster status` of a fallback even without D-Bus, so an old one must go.
   rm -f "$folder/fallback"
   measure_step
   while true; do
-    # Each pause costs a process. A young attempt gets short ones, so that no crash goes uncounted.
-    if [ "$quiet_looks" -ge 20 ]; then pause=5; else pause=1; fi
+    # Each pause costs a process. A young invocation gets short ones, so that no crash goes uncounted.
+    if [ "$quiet_polls" -ge 20 ]; then pause=5; else pause=1; fi
     sleep "$pause"
     before=$state
     if is_alive; then
-      quiet_looks=$((quiet_looks + 1))
+      quiet_polls=$((quiet_polls + 1))
     else
-      quiet_looks=0
-      look || continue
+      quiet_polls=0
+      poll || continue
     fi
     count_time
-    # `muster up` and `muster release` stop the unit and start it again, so one look is no proof.
+    # `muster up` and `muster release` stop the unit and start it again, so one poll is no proof.
     if [ "$state" = ended ] && [ "$before" = ended ]; then end_watch; fi
     if [ "$state" = unable ] && [ "${unable:-0}" -ge $((unable_limit * 100)) ]; then fall_back "muster could not run for ${unable_limit}s"; fi
     if [ "$silent" -ge $((silence_limit * 100)) ]; then fall_back "muster has given no sign of life for $((silence_limit / 60))min"; fi

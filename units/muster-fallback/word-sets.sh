@@ -10,8 +10,8 @@ has_word() { # TEXT WORD
 # Prints the other words in one line, each of them once.
 without() { # UNWANTED WORDS
   kept=
-  for each in $2; do
-    has_word "$1 $kept" "$each" || kept="$kept $each"
+  for candidate in $2; do
+    has_word "$1 $kept" "$candidate" || kept="$kept $candidate"
   done
   printf '%s\n' "${kept# }"
 }

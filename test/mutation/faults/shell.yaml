@@ -50,8 +50,8 @@ units/muster-fallback/watch.sh:
   shell-timer-releases-hold:
     test: test/units/muster-fallback/requests.test.ts
     means: a timer that requires pacemaker lets a held node in if muster cannot run
-    code: is_muster_deaf && [ -z "$(why_held)" ]
-    becomes: is_muster_deaf
+    code: is_muster_unresponsive && [ -z "$(why_held)" ]
+    becomes: is_muster_unresponsive
   shell-one-look-ends-watch:
     test: test/units/muster-fallback/end-of-watch.test.ts
     means: muster up by hand ends the watcher and the waiting boot
@@ -103,5 +103,5 @@ units/muster-fallback/hand-back.sh:
   shell-removal-starts-cluster:
     test: test/units/muster-fallback/hand-back.test.ts
     means: the removal of muster starts a waiting cluster without its prerequisites
-    code: find_parked_list || return 0 empty_gate
+    code: find_parked_list || return 0 park_gated_jobs
     becomes: find_parked_list || return 0

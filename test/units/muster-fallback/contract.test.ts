@@ -98,7 +98,7 @@ describe('muster and the fallback decide a hold alike', () => {
 });
 
 describe('the drop-ins', () => {
-  test('tell of fallback: hold', () => {
+  test('pass fallback: hold to the script', () => {
     const node = parkedNode();
     configure(node, 'fallback: hold');
     expect(fallBack(node)).toMatchObject({ status: 1, started: [] });
@@ -134,7 +134,7 @@ test.each<[Sign, string, Run['status']]>([
   ['unable', 'running', 1],
   ['again', 'activating', 'still runs'],
   ['ended', 'failed', 0],
-])('the sign %s of a muster that is %s gives the watcher the status %s', (sign, state, status) => {
+])('the heartbeat %s of a muster that is %s gives the watcher the status %s', (sign, state, status) => {
   const node = parkedNode();
   if (state === 'running') musterRuns(node);
   else musterExits(node, state);
@@ -178,7 +178,7 @@ describe('the parked list', () => {
     const listed = roles
       .flatMap(role => either.flatMap(isLate => flags.map(set => ({ role, isLate, ...set }))))
       .filter(({ role, isLate }) => role !== 'beyond' || !isLate)
-      .map((one, index) => ({ ...one, unit: `a\\x2d${index}.mount` }));
+      .map((line, index) => ({ ...line, unit: `a\\x2d${index}.mount` }));
     for (const { unit } of listed) node.set(unit, { WantedBy: 'multi-user.target' });
     await writeParked(listed, portsOf(node));
     clusterRuns(node);

@@ -73,7 +73,7 @@ describe('while the gate takes long to end', () => {
 });
 
 describe('without the cluster', () => {
-  test.each([waitingTarget, wantedTarget])('a stop of %s ends the boot and removes the login message', target => {
+  test.each([waitingTarget, wantedTarget])('a stop of %s parks the jobs and removes the login message', target => {
     const node = waitingNode('app.service needs', 'log.service follows');
     node.set(target, inactive);
     node.write(loginMessage, 'muster waits for its prerequisites\n');

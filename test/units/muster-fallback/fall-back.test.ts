@@ -43,14 +43,14 @@ describe('without a hold', () => {
     expect([node.lines(fallbackNote), node.has(loginMessage)]).toEqual([[message], false]);
   });
 
-  test('muster gets no further attempt, and that stop does not count as an order', () => {
+  test('muster.service is stopped, and that stop does not keep the cluster down', () => {
     const node = parkedNode();
     node.set(bootUnit, { ActiveState: 'activating', ConsistsOf: wantedTarget });
     const { orders, started } = fallBack(node);
     expect([orders[0], started]).toEqual([`stop --no-block ${bootUnit}`, daemons]);
   });
 
-  test('a target that is not installed is no order to stop', () => {
+  test('a target that is not installed does not count as a stop request', () => {
     const node = parkedNode();
     node.set(wantedTarget, { ...inactive, LoadState: 'not-found' });
     expect(fallBack(node).started).toEqual(daemons);

@@ -81,7 +81,7 @@ test.each<[string, number, (node: Machine) => void]>([
   expect(node.run('gate-ended')).toMatchObject({ status: 0, orders: [], at: seconds });
 });
 
-test('listed jobs go last first and before the daemons, except those that run or come beyond the boot', () => {
+test('listed jobs are parked in reverse order and before the daemons, except those that run or come beyond the boot', () => {
   const node = waitingNode(`${escapedMount} needs`, 'b.service follows', 'c.service wants', 'web.service beyond');
   node.set('c.service', { JobState: 'running' });
   expect(node.run('gate-ended').orders).toEqual([

@@ -89,7 +89,7 @@ test.each<[string, (node: Machine) => void]>([
   expect([handBack(node).status, node.has(copy), node.has(runtimeUnits)]).toEqual([0, false, false]);
 });
 
-test('the drop-ins for the stand-ins go, even if no list names their units', () => {
+test('the drop-ins for the stop markers are removed, even if no list names their units', () => {
   const node = parkedNode();
   const dropIns = ['70-muster.conf', 'other.conf'].map(name => `${runtimeUnits}/app.service.d/${name}`);
   for (const path of dropIns) node.write(path, '[Unit]\n');

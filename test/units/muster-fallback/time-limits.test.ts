@@ -23,7 +23,7 @@ describe('a muster that cannot run', () => {
     ['waits for its restart without a sign', node => musterExits(node, 'activating')],
     ['has a job that only waits for the gate', node => node.set(bootUnit, { ...inactive, ...queued })],
     ['has only the last sign of an earlier attempt', node => giveSign(node, 'ended')],
-  ])('gets 15s from the first look that finds it so, if it %s', (_, prepare) => {
+  ])('gets 15s from the first poll that finds it so, if it %s', (_, prepare) => {
     const node = waitingNode();
     prepare(node);
     const run = fallBack(node);
@@ -38,13 +38,13 @@ describe('a muster that cannot run', () => {
     expect(node.run('watch')).toMatchObject({ status: 1, at: 18, started: daemons });
   });
 
-  test('gets 15s if it crashes so fast that it has a new process at each look', () => {
+  test('gets 15s if it crashes so fast that it has a new process at each poll', () => {
     const node = parkedNode();
     for (let attempt = 1; attempt <= 6; attempt++) node.at(5 * attempt, () => musterRuns(node, attempt));
     expect(fallBack(node)).toMatchObject({ status: 1, at: 25 });
   });
 
-  test('gets another 15s after a sign of life', () => {
+  test('gets another 15s after a heartbeat', () => {
     const node = parkedNode();
     node.at(15, () => {
       musterRuns(node);
@@ -62,7 +62,7 @@ describe('a muster that cannot run', () => {
 describe('silence', () => {
   const long: RunOptions = { slowness: 5, seconds: 130 };
 
-  test('a muster that hangs gets 2min from its last sign', () => {
+  test('a muster that hangs gets 2min from its last heartbeat', () => {
     const node = parkedNode();
     musterLives(node, 3);
     const run = node.run('watch', long);
@@ -108,13 +108,13 @@ describe('crashes', () => {
     expect(run.said).toContain('muster has crashed 5 times in a row');
   });
 
-  test('an attempt that ends in order starts the count again', () => {
+  test('an invocation that ends cleanly resets the count', () => {
     expect(watchAttempts(['alive', 'alive', 'alive', 'alive', 'again', 'alive']).status).toBe('still runs');
   });
 });
 
 describe('a long wait', () => {
-  test('costs one pause in 5s and no systemctl once the boot has ended', () => {
+  test('costs one pause in 5s and no systemctl once the jobs are parked', () => {
     const node = parkedNode();
     musterLives(node, 200);
     const { status, calls } = node.run('watch', { seconds: 200 });

@@ -25,7 +25,7 @@ export function portsOf(node: Machine): { readonly files: Files; readonly system
 
 /** Gives the script the environment of the drop-in that muster writes for this prerequisites file. */
 export function configure(node: Machine, file: string, unit: string = fallbackUnit): void {
-  const dropIn = dropInsWithoutSystemd(config(file), []).find(one => one.unit === unit);
+  const dropIn = dropInsWithoutSystemd(config(file), []).find(dropIn => dropIn.unit === unit);
   for (const line of dropIn?.lines ?? []) {
     // systemd ends an assignment at a blank, unless it stands in quotes.
     const [, name, value = ''] = /^Environment="(\w+)=(.*)"$/.exec(line) ?? /^Environment=(\w+)=(\S*)/.exec(line) ?? [];
