@@ -120,7 +120,7 @@ leave_down() {
 # `systemctl stop 'muster*'` stops the target too, but it also leaves a job for the fallback, which stops after the gate.
 was_opened_on_purpose() {
   ! is_active muster-boot.target || return 1
-  # systemctl requests one stop after the other, so that job may still be to come.
+  # The stops of a pattern come one after the other, so that job may still be to come.
   wait_until 2 is_end_of_gate_clear
   ! has_job muster-fallback.service
 }
