@@ -1,8 +1,8 @@
 /** Tells from the kernel's table of mounts whether a path can hang, without touching that path. */
 import { readFileSync } from 'node:fs';
-import { unescapeOctal } from '../cluster/fstab.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
+import { unescapeOctal } from '../lib/octal-escapes.ts';
 
 /**
  * `system` is memory, or a file system without which no program runs anyway. `disk` is any other local file system.
