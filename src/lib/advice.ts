@@ -3,6 +3,7 @@
  * reports hold the advice as one text, such as `what to do: command; another command; what to do next`. A command
  * extends to the next semicolon.
  */
+import { splitQuotedWords } from './quoted-words.ts';
 
 export interface AdviceStep {
   /** The explanation of the step, without its commands. It is empty if the commands need no explanation. */
@@ -87,7 +88,7 @@ export function leadOf({ text, commands }: AdviceStep): string {
 
 /** Splits a command into words. Words in quotes stay together. */
 export function shellWords(line: string): string[] {
-  return line.match(new RegExp(String.raw`(?:${inQuotes}|\S)+`, 'g')) ?? [];
+  return splitQuotedWords(line, 'shell');
 }
 
 const adviceKeys = ['advice', 'remedy', 'hint'];

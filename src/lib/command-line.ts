@@ -1,4 +1,5 @@
 /** Turns a command as one types it in a shell into the list that muster runs. */
+import { splitQuotedWords } from './quoted-words.ts';
 
 /** Splits a command line into words. It names a shell if the line needs one to mean the same. */
 export function wordsOfLine(line: string): string[] {
@@ -7,8 +8,7 @@ export function wordsOfLine(line: string): string[] {
   const needsShell = /[|<>;&$`*?~(){}[\]\\'"!#\n]|^\w+=|^(cd|command|type|source|exit|\.) /.test(outsideQuotes);
   if (needsShell) return ['sh', '-c', text];
 
-  const words = text.match(/(?:'[^']*'|"[^"]*"|\S)+/g) ?? [];
-  return words.map(word => word.replaceAll(/'([^']*)'|"([^"]*)"/g, '$1$2'));
+  return splitQuotedWords(text).map(word => word.replaceAll(/'([^']*)'|"([^"]*)"/g, '$1$2'));
 }
 
 /** Returns the command of a Compose health check, which begins with `CMD` or `CMD-SHELL`. Other commands stay as they are. */

@@ -2,6 +2,7 @@
  * Turns systemd's data about a unit that is down into a code, a fact such as "is masked", and a remedy. Messages print
  * the fact after the unit's name. In a remedy, `{unit}` stands for that name.
  */
+import { splitQuotedWords } from '../lib/quoted-words.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Files } from '../ports.ts';
 import type { FailedCommand, UnitCondition, UnitDetails, UnitFacts } from './properties.ts';
@@ -325,8 +326,8 @@ function matches(word: string, parameter: string): boolean {
 async function kernelWords(files: Pick<Files, 'read' | 'type'>): Promise<string[]> {
   const inContainer = (await files.type('/run/systemd/container')) !== undefined;
   if (inContainer) return ((await files.read('/proc/1/cmdline')) ?? '').split('\0').filter(word => word !== '');
-  const words = (await files.read('/proc/cmdline'))?.match(/(?:"[^"]*"?|'[^']*'?|[^\s"'])+/g) ?? [];
-  return words.map(word => word.replaceAll(/["']/g, ''));
+  const commandLine = (await files.read('/proc/cmdline')) ?? '';
+  return splitQuotedWords(commandLine, 'kernel').map(word => word.replaceAll(/["']/g, ''));
 }
 
 /**
