@@ -1,28 +1,15 @@
-/**
- * Writes the heartbeat file for the script units/muster-fallback, which starts the cluster if muster cannot. The file
- * has one line: a status word, a counter and the systemd invocation id of muster.service.
- */
+/** Sends heartbeats to the script units/muster-fallback, which starts the cluster if they stop. */
 import { timedOut, untilAborted, within } from '../lib/async.ts';
 import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
+import type { Sign } from './heartbeat-file.ts';
 import { runFolder } from './units.ts';
 
-export const lifePath = `${runFolder}/life`;
-
-/**
- * `alive` means that muster can do its work. `unable` means that muster runs, but cannot reach systemd.
- * `again` means that this attempt is over, and systemd starts the next one. `ended` means that muster has started the
- * cluster, or has stopped trying.
- */
-export type Sign = 'alive' | 'unable' | 'again' | 'ended';
+export { lifePath, signLine, type Sign } from './heartbeat-file.ts';
 
 /** Writes a status word to the heartbeat file that muster-fallback.service watches. It never waits and never throws. */
 export type GiveSign = (sign: Sign) => void;
-
-export function signLine(sign: Sign, number: number, invocationId: string): string {
-  return `${sign} ${number} ${invocationId || 'none'}\n`;
-}
 
 /**
  * The delay before the first heartbeat. Without it, a muster that crashes soon after each start would look alive to

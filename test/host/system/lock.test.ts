@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { chmodSync, closeSync, openSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { acquireLock } from '../../../src/host/system.ts';
+import { acquireLock } from '../../../src/host/lock.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 const modeOf = (path: string): number => statSync(path).mode & 0o777;
@@ -41,7 +41,7 @@ describe('the lock', () => {
 
   it('dies with its holder, however that dies, and its last words do not stop anybody', async () => {
     const path = join(temporaryFolder(), 'lock');
-    const lock = new URL('../../../src/host/system.ts', import.meta.url).href;
+    const lock = new URL('../../../src/host/lock.ts', import.meta.url).href;
     const program = `const { acquireLock } = await import(process.argv[1]);
       const { acquired } = await acquireLock(process.argv[2], 'a very long story of a holder that is dead by now');
       console.log(acquired);

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { notifier } from '../../../src/host/system.ts';
+import { notifier } from '../../../src/host/sd-notify.ts';
 
 /** A program in the place of systemd-notify. */
 async function program(script: string): Promise<{ path: string; folder: string }> {

@@ -2,7 +2,7 @@
 import { lstatSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { acquireLock } from '../../../src/host/system.ts';
+import { acquireLock } from '../../../src/host/lock.ts';
 import { hostFiles } from '../../../src/host/files.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
