@@ -3,10 +3,10 @@
  * that pacemaker requires, to repair it, or a daemon that this node does not use. pacemaker's package stops the daemon
  * for the time of an upgrade.
  */
-import { askOnce, reach } from '../gate/behind-the-gate.ts';
 import { clusterDaemons, corosync, pacemaker } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { isInactive, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
+import { askOnce, reach } from '../systemd/unit-graph.ts';
 import { isGateShut, type RunContext } from './context.ts';
 
 /** The jobs of one stop are queued together. muster allows this much time between them, because signals may be late. */

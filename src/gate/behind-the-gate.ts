@@ -6,6 +6,7 @@ import { behindTheCluster, clusterDaemons, qdevice } from '../cluster/units.ts';
 import type { Service } from '../config/config.ts';
 import { walk } from '../lib/graph.ts';
 import { startersOf, type ListedJob, type Systemd, type UnitFacts } from '../systemd/systemd.ts';
+import { askOnce, reach } from '../systemd/unit-graph.ts';
 import type { ParkedUnit, Role } from './parked-list.ts';
 import { gateUnit, isOfMuster } from './units.ts';
 
@@ -175,28 +176,4 @@ function inStartOrder(graph: JobGraph, firsts: readonly string[], endsAt = isNev
 
   firsts.forEach(visit);
   return lastFirst.reverse();
-}
-
-export type FactsOf = (unit: string) => Promise<UnitFacts>;
-
-export function askOnce(systemd: Systemd): FactsOf {
-  const asked = new Map<string, Promise<UnitFacts>>();
-  return unit => {
-    const facts = asked.get(unit) ?? systemd.unit(unit);
-    asked.set(unit, facts);
-    return facts;
-  };
-}
-
-/**
- * Follows the dependencies that `next` selects, transitively from the units in `starts`. Returns all units reached,
- * including `starts`.
- */
-export async function reach(
-  starts: readonly string[],
-  factsOf: FactsOf,
-  next: (facts: UnitFacts) => readonly string[],
-): Promise<ReadonlySet<string>> {
-  const ways = await walk(starts, level => Promise.all(level.map(async unit => next(await factsOf(unit)))));
-  return new Set(ways.keys());
 }

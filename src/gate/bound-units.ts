@@ -5,8 +5,8 @@
  */
 import type { Ports } from '../ports.ts';
 import { isUp, type Systemd, type UnitFacts } from '../systemd/systemd.ts';
+import { askOnce } from '../systemd/unit-graph.ts';
 import { isUnitName } from '../systemd/unit-name.ts';
-import { askOnce } from './behind-the-gate.ts';
 import type { ParkedUnit } from './parked-list.ts';
 import { boundTargetOf, findSourceTargets, readWatched, standInOf } from './stand-ins.ts';
 import { findTargetsDownAt, hasSecondStop, isOnlyPassedOn, isUpOrStarting, restoreStandIn } from './stops.ts';

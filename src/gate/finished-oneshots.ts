@@ -11,7 +11,7 @@ import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { isUp, type UnitFacts } from '../systemd/systemd.ts';
-import { askOnce, reach } from './behind-the-gate.ts';
+import { askOnce, reach } from '../systemd/unit-graph.ts';
 import { pathInThisBoot, readParked } from './parked-list.ts';
 import { catchUpUnit, isOfMuster, onceUnit, runFolder } from './units.ts';
 

@@ -6,7 +6,7 @@ import { settleAll } from '../lib/async.ts';
 import { corosync } from '../cluster/units.ts';
 import type { Ports } from '../ports.ts';
 import { isUp, startIsQueued, SystemdError, type UnitFacts } from '../systemd/systemd.ts';
-import { askOnce, reach } from './behind-the-gate.ts';
+import { askOnce, reach } from '../systemd/unit-graph.ts';
 import { standInOf, startStandIn } from './stand-ins.ts';
 import { isOfMuster } from './units.ts';
 

@@ -8,8 +8,8 @@ import { clusterDaemons } from '../cluster/units.ts';
 import type { Files, Ports } from '../ports.ts';
 import { unitOfProcess } from '../systemd/process-unit.ts';
 import { isUp } from '../systemd/systemd.ts';
+import { askOnce, reach } from '../systemd/unit-graph.ts';
 import { completeUnitName } from '../systemd/unit-name.ts';
-import { askOnce, reach } from './behind-the-gate.ts';
 
 /** True if a cancelled request could fail a prerequisite. `awaited` are the units that the prerequisites name. */
 export async function isRequestOfPrerequisite(

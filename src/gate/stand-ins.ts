@@ -7,8 +7,9 @@ import { settleAll } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Ports } from '../ports.ts';
 import { isUp, startIsQueued, type Systemd, type UnitFacts } from '../systemd/systemd.ts';
+import { askOnce, reach, type FactsOf } from '../systemd/unit-graph.ts';
 import { isUnitName } from '../systemd/unit-name.ts';
-import { askOnce, isNeverParked, reach, type FactsOf } from './behind-the-gate.ts';
+import { isNeverParked } from './behind-the-gate.ts';
 import { pathInThisBoot, type ParkedUnit } from './parked-list.ts';
 import { isOfMuster, standInPrefix, waitingTarget } from './units.ts';
 

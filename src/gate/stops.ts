@@ -5,8 +5,8 @@
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { isUp, startIsQueued, type Systemd, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
+import { askOnce, reach } from '../systemd/unit-graph.ts';
 import { isUnitName } from '../systemd/unit-name.ts';
-import { askOnce, reach } from './behind-the-gate.ts';
 import { isInThisBoot, type ParkedUnit } from './parked-list.ts';
 import {
   findSourceTargets,

@@ -1,0 +1,27 @@
+/** Follows dependencies between units, with one query for each unit. */
+import { walk } from '../lib/graph.ts';
+import type { Systemd, UnitFacts } from './systemd.ts';
+
+export type FactsOf = (unit: string) => Promise<UnitFacts>;
+
+export function askOnce(systemd: Systemd): FactsOf {
+  const asked = new Map<string, Promise<UnitFacts>>();
+  return unit => {
+    const facts = asked.get(unit) ?? systemd.unit(unit);
+    asked.set(unit, facts);
+    return facts;
+  };
+}
+
+/**
+ * Follows the dependencies that `next` selects, transitively from the units in `starts`. Returns all units reached,
+ * including `starts`.
+ */
+export async function reach(
+  starts: readonly string[],
+  factsOf: FactsOf,
+  next: (facts: UnitFacts) => readonly string[],
+): Promise<ReadonlySet<string>> {
+  const ways = await walk(starts, level => Promise.all(level.map(async unit => next(await factsOf(unit)))));
+  return new Set(ways.keys());
+}
