@@ -123,16 +123,33 @@ export class ManagerClient extends BusConnection {
     this.#subscribe(true);
   }
 
-  protected signalled({ sender, path, interface: of, member, body }: BusSignal): void {
-    if (sender === busName && member === 'NameOwnerChanged') this.#ownerChanged(String(body[0]), String(body[2]));
+  protected signalled({ sender, path, interface: interfaceName, member, body }: BusSignal): void {
+    if (sender === busName && member === 'NameOwnerChanged') {
+      const [name, , newOwner] = body;
+      this.#ownerChanged(String(name), String(newOwner));
+    }
     if (sender !== this.#owner) return;
-    if (of === interfaces.properties && member === 'PropertiesChanged')
-      this.events.emit('unitChanged', path, String(body[0]), unwrap(body[1]));
-    if (of !== interfaces.manager) return;
-    if (member === 'JobNew') this.events.emit('jobNew', Number(body[0]), String(body[2]));
-    if (member === 'JobRemoved') this.events.emit('jobRemoved', Number(body[0]), String(body[3]), String(body[2]));
-    if (member === 'UnitNew') this.events.emit('unitLoaded', String(body[1]));
-    if (member === 'Reloading' && body[0] === false) this.events.emit('reloaded');
+    if (interfaceName === interfaces.properties && member === 'PropertiesChanged') {
+      const [changedInterface, changed] = body;
+      this.events.emit('unitChanged', path, String(changedInterface), unwrap(changed));
+    }
+    if (interfaceName === interfaces.manager) this.#onManagerSignal(member, body);
+  }
+
+  #onManagerSignal(member: string, body: readonly unknown[]): void {
+    if (member === 'JobNew') {
+      const [jobId, , unit] = body;
+      this.events.emit('jobNew', Number(jobId), String(unit));
+    } else if (member === 'JobRemoved') {
+      const [jobId, , unit, result] = body;
+      this.events.emit('jobRemoved', Number(jobId), String(result), String(unit));
+    } else if (member === 'UnitNew') {
+      const [, path] = body;
+      this.events.emit('unitLoaded', String(path));
+    } else if (member === 'Reloading') {
+      const [isReloading] = body;
+      if (isReloading === false) this.events.emit('reloaded');
+    }
   }
 
   #ownerChanged(name: string, owner: string): void {

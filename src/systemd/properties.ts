@@ -118,8 +118,8 @@ const settingFields = {
   /** The processes whose sd_notify(3) systemd accepts: `none`, `main`, `exec` or `all`. */
   notifyAccess: text('NotifyAccess'),
   /** The ExecStartPre= commands without the prefix `-`. If one of them fails, the service does not start. */
-  mustSucceed: commandsBefore(([, , mayFail]) => !mayFail),
-  execStartPre: commandsBefore(() => true),
+  mustSucceed: preStartCommands(({ mayFail }) => !mayFail),
+  execStartPre: preStartCommands(() => true),
   restart: text('Restart'),
 };
 
@@ -177,9 +177,10 @@ export function decodeDetails(name: string, unit: Properties, service: Propertie
  * those of earlier starts.
  */
 function decodeService(service: Properties): ServiceDetails {
-  const rows = ['ExecCondition', 'ExecStartPre', 'ExecStart'].flatMap(key => rowsOf(service, key));
-  const lastSpawn = Math.max(0, ...rows.map(startOf));
-  const failedCommand = failedIn(service, 'ExecStartPre', lastSpawn) ?? failedIn(service, 'ExecStartPost', lastSpawn);
+  const commands = ['ExecCondition', 'ExecStartPre', 'ExecStart'].flatMap(key => decodeCommands(service, key));
+  const lastSpawn = Math.max(0, ...commands.map(({ startedAtUs }) => startedAtUs));
+  const failedCommand =
+    findFailedCommand(service, 'ExecStartPre', lastSpawn) ?? findFailedCommand(service, 'ExecStartPost', lastSpawn);
   const details = { ...read(serviceFields, service), failedCommand };
 
   const mainEndedAt = count('ExecMainExitTimestampMonotonic')(service);
@@ -194,7 +195,17 @@ export function decodeJob(value: unknown): QueuedJob | undefined {
   return id === 0 ? undefined : { id, type: undefined };
 }
 
-type UnitRow = [string, string, LoadState, ActiveState, string, string, string, number, string];
+type UnitRow = [
+  id: string,
+  description: string,
+  loadState: LoadState,
+  activeState: ActiveState,
+  subState: string,
+  following: string,
+  path: string,
+  jobId: number,
+  jobType: string,
+];
 
 /**
  * Decodes one row of systemd's ListUnitsByNames reply into a unit's state and the D-Bus path that its signals come
@@ -269,29 +280,55 @@ function conditionResultOf(state: number): UnitCondition['result'] {
   return state < 0 ? 'unmet' : 'untested';
 }
 
-/**
- * One Exec…= command of a service, as systemd reports it on D-Bus. `rest` has four timestamps, the process id, how the
- * process ended (1 is an exit) and its exit status.
- */
-type CommandRow = [path: string, argv: readonly string[], mayFail: boolean, ...rest: unknown[]];
+/** One Exec…= command of a service, as systemd reports it on D-Bus. */
+type CommandRow = [
+  path: string,
+  argv: readonly string[],
+  mayFail: boolean,
+  startRealtime?: bigint,
+  startMonotonic?: bigint,
+  exitRealtime?: bigint,
+  exitMonotonic?: bigint,
+  pid?: number,
+  code?: number,
+  status?: number,
+];
 
-function commandsBefore(isWanted: (row: CommandRow) => boolean): Reader<readonly (readonly string[])[]> {
+interface ExecCommand {
+  readonly argv: readonly string[];
+  /** True if the line has the prefix `-`. */
+  readonly mayFail: boolean;
+  /** The time of the last start, in microseconds on the monotonic clock. */
+  readonly startedAtUs: number;
+  /** False if the command has not ended, or if a signal has killed it. */
+  readonly hasExited: boolean;
+  readonly status: number;
+}
+
+/** CLD_EXITED of waitid(2). */
+const exitedCode = 1;
+
+function decodeCommands(service: Properties, key: string): ExecCommand[] {
+  const rows = (service[key] ?? []) as CommandRow[];
+  return rows.map(([, argv, mayFail, , startMonotonic, , , , code, status]) => ({
+    argv,
+    mayFail,
+    startedAtUs: Number(startMonotonic ?? 0),
+    hasExited: code === exitedCode,
+    status: Number(status),
+  }));
+}
+
+function preStartCommands(isWanted: (command: ExecCommand) => boolean): Reader<readonly (readonly string[])[]> {
   return service =>
-    rowsOf(service, 'ExecStartPre')
+    decodeCommands(service, 'ExecStartPre')
       .filter(isWanted)
-      .map(([, argv]) => argv);
+      .map(({ argv }) => argv);
 }
 
-function rowsOf(service: Properties, key: string): CommandRow[] {
-  return (service[key] ?? []) as CommandRow[];
-}
-
-/** Returns when the command last started, in microseconds on the monotonic clock. */
-function startOf(row: CommandRow): number {
-  return Number(row[4] ?? 0);
-}
-
-function failedIn(service: Properties, key: string, since: number): FailedCommand | undefined {
-  const failed = rowsOf(service, key).find(row => !row[2] && row[8] === 1 && row[9] !== 0 && startOf(row) >= since);
-  return failed && { line: `${key}=${redactWords(failed[1]).join(' ')}`, exitStatus: Number(failed[9]) };
+function findFailedCommand(service: Properties, key: string, sinceUs: number): FailedCommand | undefined {
+  const recent = decodeCommands(service, key).filter(({ startedAtUs }) => startedAtUs >= sinceUs);
+  const failed = recent.find(({ mayFail, hasExited, status }) => !mayFail && hasExited && status !== 0);
+  if (!failed) return undefined;
+  return { line: `${key}=${redactWords(failed.argv).join(' ')}`, exitStatus: failed.status };
 }
