@@ -1,4 +1,4 @@
-/** Tells the administrator what the wait of the boot has done to other units. */
+/** Reports the units that the wait at boot has delayed or parked. */
 import type { ParkedUnit } from '../gate/parked-list.ts';
 import { timedOut, within } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -8,13 +8,13 @@ import { warn, type RunContext } from './context.ts';
 export interface KeptBoot {
   /** The units of the site after multi-user.target or remote-fs.target, which have waited with the boot. */
   readonly delayed: readonly string[];
-  /** The time at which the boot ended without the cluster, if it did. */
+  /** The time at which muster parked the jobs, if it did. */
   readonly parkedAt: Milliseconds | undefined;
 }
 
-/** Prerequisites that are met this soon after the end of the boot have probably waited for it. */
-const soonAfter: Milliseconds = 15_000;
-const checkLimit: Milliseconds = 2000;
+/** A prerequisite that is met this soon after parking has probably waited for a delayed unit. */
+const soonAfterParkingMs: Milliseconds = 15_000;
+const checkTimeoutMs: Milliseconds = 2000;
 
 export function noteParked({ emit }: RunContext, parked: readonly ParkedUnit[]): void {
   if (parked.length === 0) return;
@@ -24,30 +24,36 @@ export function noteParked({ emit }: RunContext, parked: readonly ParkedUnit[]):
   emit({ type: 'finding', finding: { code: 'parked', severity: 'note', message, remedy } });
 }
 
-/** Call this when all prerequisites are met. It warns if they have come right after the end of the boot. */
-export function warnIfMetAfterBoot(context: RunContext, boot: KeptBoot | undefined): void {
-  if (boot?.parkedAt === undefined || boot.delayed.length === 0) return;
-  if (context.ports.clock.now() <= boot.parkedAt + soonAfter) warnOfDelayed(context, 'the last prerequisite', boot);
+/** Call this when all prerequisites are met. It warns if that happened right after parking. */
+export function warnIfMetAfterBoot(context: RunContext, delay: KeptBoot | undefined): void {
+  if (delay?.parkedAt === undefined || delay.delayed.length === 0) return;
+  if (context.ports.clock.now() <= delay.parkedAt + soonAfterParkingMs)
+    warnOfDelayed(context, 'the last prerequisite', delay);
 }
 
-/** Call this after the start. It warns if an optional prerequisite that muster had given up has come since. */
+/** Call this after the start. It warns if an optional prerequisite that muster had given up is met by now. */
 export async function warnIfGivenUpTooSoon(
   context: RunContext,
-  boot: KeptBoot | undefined,
+  delay: KeptBoot | undefined,
   missing: ReadonlySet<string>,
 ): Promise<void> {
-  if (boot === undefined || boot.parkedAt !== undefined || boot.delayed.length === 0) return;
+  if (delay === undefined || delay.parkedAt !== undefined || delay.delayed.length === 0) return;
   const { config, probes, ports, progress, stop, finished } = context;
   const givenUp = config.prerequisites.filter(({ name }) => missing.has(name) && !progress.leftOut.has(name));
   const checks = givenUp.map(async ({ name, spec, polling }) => {
-    const seen = await within(probes.condition(spec, polling).look(finished), checkLimit, ports.clock, stop.signal);
-    if (seen !== timedOut && seen.status === 'met') warnOfDelayed(context, `prerequisite ${name}`, boot);
+    const observation = await within(
+      probes.condition(spec, polling).look(finished),
+      checkTimeoutMs,
+      ports.clock,
+      stop.signal,
+    );
+    if (observation !== timedOut && observation.status === 'met') warnOfDelayed(context, `prerequisite ${name}`, delay);
   });
   await Promise.all(checks);
 }
 
-function warnOfDelayed(context: RunContext, what: string, { delayed }: KeptBoot): void {
-  const message = `${what} was met only after the boot had ended. It may come from a unit that waited with the boot: ${shortList(delayed)}`;
+function warnOfDelayed(context: RunContext, subject: string, { delayed }: KeptBoot): void {
+  const message = `${subject} was met only after the boot had ended. It may come from a unit that waited with the boot: ${shortList(delayed)}`;
   const remedy = 'if so, name that unit as a prerequisite, or lower bootWait in the prerequisites file';
   warn(context, 'met-after-boot', message, remedy);
 }

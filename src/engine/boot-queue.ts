@@ -32,7 +32,7 @@ import { GatedJobs } from './gated-jobs.ts';
 import { comesBeforeDaemons, hasOnlyDaemons, letPass } from './turns.ts';
 
 /** No signal says which jobs wait for the gate, so muster asks this often while it is shut. */
-const checkEvery: Milliseconds = 500;
+const pollIntervalMs: Milliseconds = 500;
 
 type OpenedFor = 'prerequisites' | 'request';
 
@@ -51,25 +51,25 @@ export class BootQueue {
   readonly bootWait: BootWait;
   readonly #context: RunContext;
   readonly #changes = new Wakeup();
-  readonly #waiting: WaitingUnits;
-  readonly #gated: GatedJobs;
-  readonly #ended: EndedBoot;
+  readonly #waitingUnits: WaitingUnits;
+  readonly #gatedJobs: GatedJobs;
+  readonly #parkedStarter: EndedBoot;
   /** The queued jobs of services, which muster follows because a request would pull their dependencies in again. */
   readonly #jobs = new Map<string, Promise<Job>>();
   /** The latest operation on systemd's job queue. Each operation waits for the one before, so that no two overlap. */
-  #latest: Promise<unknown> = Promise.resolve();
+  #lastOperation: Promise<unknown> = Promise.resolve();
   #phase: RunPhase = { is: 'waiting' };
   #isLateStartPrepared = false;
   #hasStoppedStack = false;
   /** The time at which muster has to check again whether parked units should start without the cluster. */
-  #reviewAt: Milliseconds = 0;
+  #checkParkedAt: Milliseconds = 0;
 
   constructor(context: RunContext) {
     this.#context = context;
     this.bootWait = new BootWait(context);
-    this.#ended = new EndedBoot(context, this.bootWait);
-    this.#waiting = new WaitingUnits(context.ports);
-    this.#gated = new GatedJobs(context, this.bootWait, this.#waiting);
+    this.#parkedStarter = new EndedBoot(context, this.bootWait);
+    this.#waitingUnits = new WaitingUnits(context.ports);
+    this.#gatedJobs = new GatedJobs(context, this.bootWait, this.#waitingUnits);
   }
 
   /** Begins to watch the jobs behind the gate until the run is over. Call this once the gate's state is known. */
@@ -79,14 +79,14 @@ export class BootQueue {
     const earlier = unitsOf(config).filter(unit => comesBeforeDaemons(unit, config));
     for (const unit of [gateUnit, ...earlier, ...daemonsOf(config)])
       unitStates.onChange(unit, () => this.#changes.poke());
-    if (isGateShut(this.#context)) this.#inBackground(this.#gated.beginFirstReading());
-    this.#inBackground(unitStates.follow([requestedTarget]));
-    this.#inBackground(this.#inTurn(() => this.#waiting.load()));
-    this.#inBackground(this.#watchGate());
+    if (isGateShut(this.#context)) this.#runInBackground(this.#gatedJobs.beginFirstReading());
+    this.#runInBackground(unitStates.follow([requestedTarget]));
+    this.#runInBackground(this.#serialize(() => this.#waitingUnits.load()));
+    this.#runInBackground(this.#monitorGate());
   }
 
   unitsHeldBack(): Promise<Pick<ReadonlySet<string>, 'has'>> {
-    return this.#gated.unitsHeldBack();
+    return this.#gatedJobs.unitsHeldBack();
   }
 
   /** Why muster has let the jobs of the boot run. It is undefined if the gate was open already. */
@@ -97,35 +97,35 @@ export class BootQueue {
   /** The daemons whose jobs the boot had queued, once they are parked. */
   get parkedDaemons(): string[] {
     if (isGateShut(this.#context)) return [];
-    return this.#waiting.all.map(({ unit }) => unit).filter(unit => clusterDaemons.includes(unit));
+    return this.#waitingUnits.all.map(({ unit }) => unit).filter(unit => clusterDaemons.includes(unit));
   }
 
   /** The waiting units that were enabled when muster found their jobs. */
   get enabledAtBoot(): Services {
-    return this.#waiting.all.filter(({ wasEnabled }) => wasEnabled);
+    return this.#waitingUnits.all.filter(({ wasEnabled }) => wasEnabled);
   }
 
   /** Describes the wait of the boot, if it has lasted beyond its first seconds. */
   get keptBoot(): KeptBoot | undefined {
     if (!this.bootWait.isListening) return undefined;
-    const delayed = this.#waiting.all.filter(({ role }) => role === 'beyond').map(({ unit }) => unit);
-    return { delayed, parkedAt: this.#gated.parkedAt };
+    const delayed = this.#waitingUnits.all.filter(({ role }) => role === 'beyond').map(({ unit }) => unit);
+    return { delayed, parkedAt: this.#gatedJobs.parkedAt };
   }
 
-  /** Enters a wait for prerequisites, which may need a parked unit. */
+  /** Call this when a wait for prerequisites begins, because one of them may need a parked unit. */
   startWaiting(): void {
     this.#phase = { is: 'waiting' };
     // A shut gate is checked soon anyway, and another check now would delay a boot with nothing to wait for.
-    if (isGateShut(this.#context)) this.#reviewAt = 0;
-    else this.#review();
+    if (isGateShut(this.#context)) this.#checkParkedAt = 0;
+    else this.#requestParkedCheck();
   }
 
-  /** Enters another attempt to start corosync, whose jobs muster must not park. */
+  /** Call this before another attempt to start corosync, so that muster does not park its jobs. */
   async startAgain(): Promise<void> {
     this.#phase = { is: 'starting' };
     this.#jobs.clear();
     this.#changes.poke();
-    await this.#inTurn(() => this.#prepareLateStart());
+    await this.#serialize(() => this.#prepareLateStart());
   }
 
   /**
@@ -138,27 +138,27 @@ export class BootQueue {
   }
 
   /** Set this while corosync would fail even without muster. */
-  set doom(doom: Doom | undefined) {
-    const before = this.#ended.doom;
-    if (doom?.isRejected === before?.isRejected && doom?.mayBeLate === before?.mayBeLate) return;
-    this.#ended.doom = doom;
-    this.bootWait.isPointless = doom?.mayBeLate === false;
-    this.#review();
+  set doom(failure: Doom | undefined) {
+    const before = this.#parkedStarter.doom;
+    if (failure?.isRejected === before?.isRejected && failure?.mayBeLate === before?.mayBeLate) return;
+    this.#parkedStarter.doom = failure;
+    this.bootWait.isPointless = failure?.mayBeLate === false;
+    this.#requestParkedCheck();
   }
 
   /**
-   * Call this before the start of each service, and start it before awaiting anything else. A service before the daemons
-   * passes the shut gate alone. For any other one the gate opens.
+   * Call this before the start of each service, and start the service before awaiting anything else. A service before
+   * the daemons passes the shut gate alone. For any other service the gate opens.
    */
   async letThrough(unit: string): Promise<void> {
     if (this.#isStarting || !this.#isInUse) return;
     const { config, ports } = this.#context;
     this.#jobs.clear();
-    const isOnlyOne =
+    const passesAlone =
       comesBeforeDaemons(unit, config) && stackOf(this.#context) === 'down' && !this.bootWait.isRequested;
-    if (isOnlyOne) {
-      await this.#inTurn(async () => {
-        this.#follow(await ports.systemd.list([unit]));
+    if (passesAlone) {
+      await this.#serialize(async () => {
+        this.#followStartJobs(await ports.systemd.list([unit]));
         this.#phase = { is: 'passing', unit };
         this.#changes.poke();
       });
@@ -166,7 +166,7 @@ export class BootQueue {
     }
 
     this.#phase = { is: 'starting' };
-    await this.#inTurn(() => this.#open());
+    await this.#serialize(() => this.#openForCluster());
   }
 
   /** True if the service starts by a job that muster has let through, so that it does not count as found running. */
@@ -183,21 +183,25 @@ export class BootQueue {
     return job;
   }
 
-  /** Call this when a run ends without the cluster. It ends the boot, unless the next attempt continues the same wait. */
+  /**
+   * Call this when a run ends without the cluster. It parks the jobs, unless the next invocation continues the same
+   * wait.
+   */
   async leave({ willRestart }: { readonly willRestart: boolean }): Promise<void> {
     if (!this.#isInUse) return;
-    if (!willRestart) this.#ended.doom = undefined;
+    if (!willRestart) this.#parkedStarter.doom = undefined;
     if (this.#phase.is === 'passing') this.#phase = { is: 'waiting' };
-    await this.#inTurn(async () => {
+    await this.#serialize(async () => {
       const stack = stackOf(this.#context);
-      const graph = stack === 'down' ? await this.#gated.update() : new Map();
+      const graph = stack === 'down' ? await this.#gatedJobs.update() : new Map();
       if (graph.size > 0) {
         await this.bootWait.loadRecord();
-        await this.#act(willRestart ? decideGate(await this.bootWait.readStateAtExit(graph)) : 'park');
-        if (this.#gated.areQueued) return this.#prepareLateStart();
+        const action = willRestart ? decideGate(await this.bootWait.readStateAtExit(graph)) : 'park';
+        await this.#perform(action);
+        if (this.#gatedJobs.areQueued) return this.#prepareLateStart();
       }
-      if (stack !== 'running') await this.#waiting.leaveToNextStart();
-      if (stack === 'down') await this.#carryOnParked();
+      if (stack !== 'running') await this.#waitingUnits.leaveToNextStart();
+      if (stack === 'down') await this.#startDueParkedUnits();
     });
   }
 
@@ -210,28 +214,28 @@ export class BootQueue {
       leavesDaemonsOut(this.#context) ||
       clusterDaemons.some(unit => isUp(unitStates.get(unit)));
     if (!this.#isInUse || !hasCluster) return;
-    await this.#inTurn(async () => {
-      await this.#waiting.start({ hasStoppedStack: this.#hasStoppedStack }, stop.signal);
+    await this.#serialize(async () => {
+      await this.#waitingUnits.start({ hasStoppedStack: this.#hasStoppedStack }, stop.signal);
       await releaseNeeded(ports);
     });
   }
 
   /** Resolves once the steps that have begun are finished. The heartbeat stops if that takes too long. */
   idle(): Promise<unknown> {
-    return this.#latest;
+    return this.#lastOperation;
   }
 
   get #isInUse(): boolean {
     const { unitStates, dryRun } = this.#context;
     // The gate's file may be gone because somebody has removed muster during the wait.
-    return !dryRun && (unitStates.get(gateUnit)?.loadState === 'loaded' || this.#waiting.all.length > 0);
+    return !dryRun && (unitStates.get(gateUnit)?.loadState === 'loaded' || this.#waitingUnits.all.length > 0);
   }
 
   get #isStarting(): boolean {
     return this.#phase.is === 'starting';
   }
 
-  get #passing(): string | undefined {
+  get #passingUnit(): string | undefined {
     return this.#phase.is === 'passing' ? this.#phase.unit : undefined;
   }
 
@@ -241,34 +245,34 @@ export class BootQueue {
   }
 
   /** A bug stays an unhandled rejection. muster then crashes and starts again, so the gate is never left unwatched. */
-  #inBackground(work: Promise<unknown>): void {
+  #runInBackground(work: Promise<unknown>): void {
     work.catch(ignoreSystemdError).catch(ignoreAbort(this.#runSignal));
   }
 
-  #review(): void {
-    this.#reviewAt = 0;
+  #requestParkedCheck(): void {
+    this.#checkParkedAt = 0;
     this.#changes.poke();
   }
 
-  #inTurn<T>(change: () => Promise<T>): Promise<T> {
-    const turn = this.#latest.then(change);
-    this.#latest = turn.catch(logError);
-    return untilAborted(turn, this.#context.stop.signal);
+  #serialize<T>(operation: () => Promise<T>): Promise<T> {
+    const result = this.#lastOperation.then(operation);
+    this.#lastOperation = result.catch(logError);
+    return untilAborted(result, this.#context.stop.signal);
   }
 
   /** Watches the gate for the whole run, because it shuts again at `systemctl isolate multi-user.target`. */
-  async #watchGate(): Promise<never> {
+  async #monitorGate(): Promise<never> {
     const { clock } = this.#context.ports;
     const signal = this.#runSignal;
 
     for (;;) {
       try {
-        await this.#inTurn(() => this.#step().finally(() => this.#gated.forgetFirstReading()));
+        await this.#serialize(() => this.#step().finally(() => this.#gatedJobs.forgetFirstReading()));
       } catch (error) {
         ignoreSystemdError(error);
-        this.#reviewAt = clock.now() + checkEvery;
+        this.#checkParkedAt = clock.now() + pollIntervalMs;
       }
-      const wakeAt = isGateShut(this.#context) ? clock.now() + checkEvery : this.#reviewAt;
+      const wakeAt = isGateShut(this.#context) ? clock.now() + pollIntervalMs : this.#checkParkedAt;
       await this.#changes.next(clock, wakeAt, signal);
     }
   }
@@ -277,7 +281,7 @@ export class BootQueue {
     const state = this.#stateOutsideWait() ?? (await this.#advanceWait());
     const action = decideGate(state);
     debug(() => `gate ${JSON.stringify(state)}: ${action}`);
-    await this.#act(action);
+    await this.#perform(action);
   }
 
   /** Returns undefined while the run waits in front of a shut gate. */
@@ -292,14 +296,21 @@ export class BootQueue {
     return this.#isStarting ? { is: 'starting', hasHandledService: progress.handled.size > 0 } : undefined;
   }
 
-  /** Updates the list and the times of the wait, lets a service pass that has its turn, and returns the new state. */
+  /**
+   * Updates the list of waiting units and the times of the wait, and returns the new state. It also lets a service
+   * before the daemons pass the gate.
+   */
   async #advanceWait(): Promise<GateState> {
-    // The fallback or a removal of muster may park the jobs, and muster has to carry on from there.
-    this.#reviewAt = 0;
-    const graph = await this.#gated.update();
+    // The fallback or a removal of muster may park the jobs, so check the parked units as soon as the gate is open.
+    this.#checkParkedAt = 0;
+    const graph = await this.#gatedJobs.update();
     if (graph.size === 0) return { is: 'ending' };
-    const passing = this.#passing;
-    const isBlocked = passing !== undefined && !(await letPass(passing, graph, this.#context.ports.systemd));
+    const passing = this.#passingUnit;
+    let isBlocked = false;
+    if (passing !== undefined) {
+      const hasPassed = await letPass(passing, graph, this.#context.ports.systemd);
+      isBlocked = !hasPassed;
+    }
     await this.bootWait.update(graph);
     const state: GateState = isBlocked ? { is: 'blocked' } : await this.bootWait.readState(graph);
 
@@ -308,7 +319,7 @@ export class BootQueue {
     return this.bootWait.isRequested ? { is: 'requested' } : state;
   }
 
-  async #act(action: GateAction): Promise<void> {
+  async #perform(action: GateAction): Promise<void> {
     const { ports, wakeup } = this.#context;
     switch (action) {
       case 'none':
@@ -319,7 +330,7 @@ export class BootQueue {
         return this.#listenOrPark();
       case 'heed-request':
         await this.bootWait.listen();
-        // muster opens the gate even if it could not tell the fallback.
+        // muster opens the gate even if it could not write the record for the fallback.
         await this.bootWait.heedRequest();
         wakeup.poke();
         return;
@@ -327,58 +338,59 @@ export class BootQueue {
         wakeup.poke();
         return;
       case 'park':
-        return this.#endBoot();
+        return this.#parkAll();
       case 'reopen':
-        return this.#gated.reopen();
+        return this.#gatedJobs.reopen();
       case 'stop-gate':
         await openGate(ports);
-        return this.#reviewParked();
+        return this.#checkParkedIfDue();
       case 'review-parked':
-        return this.#reviewParked();
+        return this.#checkParkedIfDue();
     }
   }
 
   async #listenOrPark(): Promise<void> {
     await this.#prepareForRequest();
     await this.bootWait.listen();
-    if (!this.bootWait.isListening && !this.#isStarting) await this.#endBoot();
+    if (!this.bootWait.isListening && !this.#isStarting) await this.#parkAll();
   }
 
   async #prepareForRequest(): Promise<void> {
     // A reload would let the jobs run that wait for the passing service.
-    if (this.#passing === undefined) await this.#prepareLateStart();
+    if (this.#passingUnit === undefined) await this.#prepareLateStart();
   }
 
-  async #reviewParked(): Promise<void> {
-    if (this.#context.ports.clock.now() >= this.#reviewAt) await this.#carryOnParked();
+  async #checkParkedIfDue(): Promise<void> {
+    if (this.#context.ports.clock.now() >= this.#checkParkedAt) await this.#startDueParkedUnits();
   }
 
-  /** Opens the gate for the start of the cluster. It asks systemd nothing before that if no job can be out of turn. */
-  async #open(): Promise<void> {
+  /** Opens the gate for the start of the cluster. It queries systemd first only if a job could run before its turn. */
+  async #openForCluster(): Promise<void> {
     const { config, ports, unitStates, stop } = this.#context;
-    const own = config.services.filter(isOwn).map(({ unit }) => unit);
-    let states = own.flatMap(unit => unitStates.get(unit) ?? []);
-    const isKnown = this.#gated.areQueued && states.every(({ job }) => job?.type === 'start');
-    if (isGateShut(this.#context) && !(isKnown && hasOnlyDaemons(this.#context))) {
-      await this.#gated.parkOutOfTurn(await this.#gated.update());
-      states = await ports.systemd.list(own);
+    const ownServices = config.services.filter(isOwn).map(({ unit }) => unit);
+    let states = ownServices.flatMap(unit => unitStates.get(unit) ?? []);
+    const areAllQueued = this.#gatedJobs.areQueued && states.every(({ job }) => job?.type === 'start');
+    const isOrderSafe = areAllQueued && hasOnlyDaemons(this.#context);
+    if (isGateShut(this.#context) && !isOrderSafe) {
+      await this.#gatedJobs.parkOutOfTurn(await this.#gatedJobs.update());
+      states = await ports.systemd.list(ownServices);
     }
 
     const daemons = states.filter(({ name }) => clusterDaemons.includes(name));
-    const areQueued = daemons.every(state => state.job?.type === 'start' || isUp(state));
-    if (!areQueued) await this.#prepareLateStart();
+    const areDaemonsQueued = daemons.every(state => state.job?.type === 'start' || isUp(state));
+    if (!areDaemonsQueued) await this.#prepareLateStart();
     stop.signal.throwIfAborted();
     const gate = unitStates.get(gateUnit);
     if (gate?.job && gate.activeState !== 'deactivating') {
       this.#phase = { is: 'starting', openedFor: this.bootWait.isRequested ? 'request' : 'prerequisites' };
       // Do not wait for the answer. corosync could start meanwhile, and muster would think that somebody else did that.
-      this.#inBackground(passGate(gate.job.id, ports));
-      this.#inBackground(this.#inTurn(() => this.#waiting.reviewStops({ isOpening: true })));
+      this.#runInBackground(passGate(gate.job.id, ports));
+      this.#runInBackground(this.#serialize(() => this.#waitingUnits.reviewStops({ isOpening: true })));
     }
-    if (areQueued) this.#follow(states);
+    if (areDaemonsQueued) this.#followStartJobs(states);
   }
 
-  #follow(states: readonly UnitState[]): void {
+  #followStartJobs(states: readonly UnitState[]): void {
     for (const { name } of states.filter(({ job }) => job?.type === 'start')) {
       const job = this.#context.ports.systemd.follow(name);
       // The run may end before anybody awaits this job.
@@ -387,29 +399,27 @@ export class BootQueue {
     }
   }
 
-  async #endBoot(): Promise<void> {
+  async #parkAll(): Promise<void> {
     await this.#prepareLateStart();
-    const parked = await this.#gated.parkAll(this.#passing);
+    const parked = await this.#gatedJobs.parkAll(this.#passingUnit);
     if (parked === undefined) return;
-    this.#review();
-    noteParked(
-      this.#context,
-      parked.filter(entry => entry.role !== 'own' && !this.#ended.isDue(entry)),
-    );
+    this.#requestParkedCheck();
+    const delayed = parked.filter(entry => entry.role !== 'own' && !this.#parkedStarter.isDue(entry));
+    noteParked(this.#context, delayed);
   }
 
-  async #carryOnParked(): Promise<void> {
-    this.#reviewAt = this.#ended.changesAt;
-    if (this.#isStarting || this.#waiting.all.length === 0 || stackOf(this.#context) !== 'down') return;
-    await this.#waiting.load();
+  async #startDueParkedUnits(): Promise<void> {
+    this.#checkParkedAt = this.#parkedStarter.changesAt;
+    if (this.#isStarting || this.#waitingUnits.all.length === 0 || stackOf(this.#context) !== 'down') return;
+    await this.#waitingUnits.load();
     await this.#prepareLateStart();
-    await this.#ended.carryOn();
+    await this.#parkedStarter.carryOn();
   }
 
   /** Keeps the dependencies of the waiting units as the boot has left them: finished, or running. */
   async #prepareLateStart(): Promise<void> {
     if (this.#isLateStartPrepared) return;
-    this.#isLateStartPrepared = await this.#waiting.prepareLateStart({ isStarting: this.#isStarting });
+    this.#isLateStartPrepared = await this.#waitingUnits.prepareLateStart({ isStarting: this.#isStarting });
   }
 }
 

@@ -12,17 +12,17 @@ import { daemonsOf, isGateShut, isRestarted, type RunContext } from './context.t
 import type { GateState, WaitFacts } from './decide-gate.ts';
 
 /**
- * For this long, muster neither parks nor heeds a request for the cluster. Most prerequisites are met sooner, and a timer
- * that fires early in the boot must not skip them.
+ * For this long, muster neither parks nor accepts a start request for the cluster. Most prerequisites are met sooner,
+ * and a timer that fires early in the boot must not skip them.
  */
-const quietTime: Milliseconds = 3000;
-/** muster gets this long to judge the stop that has taken a daemon's job. */
-const judgingTime: Milliseconds = 2000;
+const quietPeriodMs: Milliseconds = 3000;
+/** muster gets this long to evaluate the stop that has taken a daemon's job. */
+const stopEvaluationMs: Milliseconds = 2000;
 
 /** The wait behind one job of the gate. */
 interface Wait {
   readonly gateJob: number;
-  /** What the record of this boot says. The fallback and later attempts of muster.service read it. */
+  /** What the record of this boot says. The fallback and later invocations of muster.service read it. */
   record: 'none' | 'listening' | 'waited-before';
   /** The time since which the gate is the only job ahead of the daemons. */
   since: Milliseconds;
@@ -31,18 +31,18 @@ interface Wait {
 }
 
 export class BootWait {
-  /** Set this while corosync.conf has a mistake, which no wait mends. */
+  /** Set this while corosync.conf has a mistake, which no wait fixes. */
   isPointless = false;
   readonly #context: RunContext;
-  /** The time at which the first attempt of muster.service began. */
-  readonly #triesSince: Milliseconds;
+  /** The time at which the first invocation of muster.service began. */
+  readonly #firstInvocationAt: Milliseconds;
   #wait: Wait = { gateJob: 0, record: 'none', since: 0 };
   /** The time since which muster-waiting.target shows a stop. */
   #stoppedAt: Milliseconds | undefined;
 
   constructor(context: RunContext) {
     this.#context = context;
-    this.#triesSince = context.ports.clock.now() - (context.identity.attempt?.triedMs ?? 0);
+    this.#firstInvocationAt = context.ports.clock.now() - (context.identity.attempt?.triedMs ?? 0);
   }
 
   /** True if the boot has waited beyond its first seconds. */
@@ -57,9 +57,9 @@ export class BootWait {
     return isUp(unitStates.get(requestedTarget));
   }
 
-  /** The earliest time at which a plain wait ends the boot, even if something else has ended this one sooner. */
+  /** The earliest time at which an ordinary wait parks the jobs, even if something else has parked them sooner. */
   get dueAt(): Milliseconds {
-    return Math.min(this.#triesSince + this.#context.config.bootWait, this.#deadlineAt);
+    return Math.min(this.#firstInvocationAt + this.#context.config.bootWait, this.#deadlineAt);
   }
 
   /** Brings the times up to date. `graph` has the jobs behind the gate. */
@@ -70,15 +70,17 @@ export class BootWait {
     const wait = this.#wait;
     const hasJustBegun = wait !== before;
     if (this.isListening) {
-      const isEndNear = !this.#isWithin(this.#context.config.bootWait - quietTime, wait.since);
-      if (isEndNear && (await this.#isDelayedByPrerequisite(graph))) wait.delayedAt = clock.now();
-    } else if (!hasJustBegun && !this.#isLate && (await this.#hasJobsAhead(graph))) {
+      const isParkingNear = !this.#isWithin(this.#context.config.bootWait - quietPeriodMs, wait.since);
+      if (isParkingNear && (await this.#isDelayedByPrerequisite(graph))) wait.delayedAt = clock.now();
+    } else if (!hasJustBegun && !this.#isPastDeadline && (await this.#hasJobsAhead(graph))) {
       wait.since = clock.now();
     }
-    this.#stoppedAt = !this.#isQuiet && this.#showsStop ? (this.#stoppedAt ?? clock.now()) : undefined;
+
+    if (this.#isQuiet || !this.#isWaitingTargetStopped) this.#stoppedAt = undefined;
+    else this.#stoppedAt ??= clock.now();
   }
 
-  /** Finds out, once for each job of the gate, whether an earlier attempt has begun this wait. */
+  /** Finds out, once for each job of the gate, whether an earlier invocation has begun this wait. */
   async loadRecord(): Promise<void> {
     const { unitStates, ports } = this.#context;
     const gateJob = unitStates.get(gateUnit)?.job?.id;
@@ -89,12 +91,14 @@ export class BootWait {
     else this.#wait = { gateJob, record: saved ? 'waited-before' : 'none', since: ports.clock.now() };
   }
 
-  /** Has muster and its fallback listen for requests. Nobody listens if the record cannot be written. */
+  /**
+   * Writes the record that makes muster and its fallback accept start requests. If that fails, neither accepts them.
+   */
   async listen(): Promise<void> {
     if (await writeWaitRecord(this.#wait, this.#context.ports)) this.#wait.record = 'listening';
   }
 
-  /** Has muster heed a request at once, even in the first seconds and without its fallback. */
+  /** Makes muster accept a start request at once, even in the first seconds and without a record for the fallback. */
   async heedRequest(): Promise<void> {
     if (!isGateShut(this.#context)) return;
     await this.loadRecord();
@@ -109,11 +113,11 @@ export class BootWait {
   /** Returns the state of the wait in a run that goes on. This and all methods below change nothing. */
   async readState(graph: JobGraph): Promise<GateState> {
     if (this.#isQuiet) return { is: 'quiet' };
-    if (this.#isWithin(judgingTime, this.#stoppedAt)) return { is: 'judging-stop' };
-    return this.#stateWith(await this.#readFacts(graph), { hasJobsAhead: false });
+    if (this.#isWithin(stopEvaluationMs, this.#stoppedAt)) return { is: 'judging-stop' };
+    return this.#buildState(await this.#readFacts(graph), { hasJobsAhead: false });
   }
 
-  /** Returns the state for the next attempt of muster.service, as after a login that has failed once. */
+  /** Returns the state to leave to the next invocation of muster.service, for example after a failed iSCSI login. */
   async readStateAtExit(graph: JobGraph): Promise<GateState> {
     const { config, ports } = this.#context;
     const facts = await this.#readFacts(graph);
@@ -121,17 +125,17 @@ export class BootWait {
     const blocksNeededUnit = holdsPcsdBack || facts.blocksNeededUnit;
     const isPastDeadline = ports.clock.now() >= this.#deadlineAt;
     const hasJobsAhead = await this.#hasJobsAhead(graph);
-    return this.#stateWith({ ...facts, blocksNeededUnit, isPastDeadline }, { hasJobsAhead });
+    return this.#buildState({ ...facts, blocksNeededUnit, isPastDeadline }, { hasJobsAhead });
   }
 
-  async #stateWith(facts: WaitFacts, { hasJobsAhead }: { readonly hasJobsAhead: boolean }): Promise<GateState> {
+  async #buildState(facts: WaitFacts, { hasJobsAhead }: { readonly hasJobsAhead: boolean }): Promise<GateState> {
     if (this.isListening) return { is: 'listening', ...facts };
     return {
       is: 'deciding',
       ...facts,
       hasJobsAhead,
       hasWaitedBefore: this.#wait.record === 'waited-before',
-      canHearRequests: await this.#canHearRequests(),
+      canHearRequests: await this.#canDetectRequests(),
       isRequestedByPrerequisite: await this.#isRequestedByPrerequisite(),
     };
   }
@@ -142,11 +146,11 @@ export class BootWait {
       isPointless: this.isPointless,
       hasDaemonLostJob: daemonsOf(config).some(unit => !graph.has(unit)),
       blocksNeededUnit: [...awaitedUnits(config, { beforeCorosync: true })].some(unit => graph.has(unit)),
-      isPastDeadline: this.#isLate,
+      isPastDeadline: this.#isPastDeadline,
       isPaused: ports.clock.now() < progress.pausedUntil,
       isPastBootWait: this.#isPastBootWait,
-      // The entries that depend on that unit need a moment to be met too.
-      isDelayedByPrerequisite: this.#isWithin(quietTime, this.#wait.delayedAt),
+      // This stays true for a moment longer, so that the prerequisites that depend on the unit can be met too.
+      isDelayedByPrerequisite: this.#isWithin(quietPeriodMs, this.#wait.delayedAt),
       wouldStopPrerequisite: await this.#wouldStopPrerequisite(graph),
     };
   }
@@ -156,24 +160,24 @@ export class BootWait {
   }
 
   get #isQuiet(): boolean {
-    return !this.isListening && this.#isWithin(quietTime, this.#wait.since) && !this.#isPastBootWait;
+    return !this.isListening && this.#isWithin(quietPeriodMs, this.#wait.since) && !this.#isPastBootWait;
   }
 
   get #isPastBootWait(): boolean {
     return !this.#isWithin(this.#context.config.bootWait, this.#wait.since);
   }
 
-  /** The first attempt is never late, because it ends by itself at the deadline or starts without optional entries. */
-  get #isLate(): boolean {
+  /** False in the first invocation, which at the deadline exits by itself or starts without optional prerequisites. */
+  get #isPastDeadline(): boolean {
     return isRestarted(this.#context) && this.#context.ports.clock.now() >= this.#deadlineAt;
   }
 
   get #deadlineAt(): Milliseconds {
     const { config, firstDeadline } = this.#context;
-    return this.#triesSince + (isRestarted(this.#context) ? firstDeadline : config.deadline);
+    return this.#firstInvocationAt + (isRestarted(this.#context) ? firstDeadline : config.deadline);
   }
 
-  get #showsStop(): boolean {
+  get #isWaitingTargetStopped(): boolean {
     const target = this.#context.unitStates.get(waitingTarget);
     return target?.loadState === 'loaded' && (!isUp(target) || target.job !== undefined);
   }
@@ -200,20 +204,23 @@ export class BootWait {
     const awaited = awaitedUnits(config, { beforeCorosync: true });
     const daemons = daemonsOf(config).flatMap(unit => progress.facts.get(unit) ?? []);
     const bound = daemons.flatMap(daemon => boundPrerequisites(daemon, awaited)).filter(unit => !graph.has(unit));
-    return bound.length > 0 && (await ports.systemd.list(bound)).some(unit => !isInactive(unit) || startIsQueued(unit));
+    if (bound.length === 0) return false;
+    const states = await ports.systemd.list(bound);
+    return states.some(unit => !isInactive(unit) || startIsQueued(unit));
   }
 
   /** False if a request has come already, or if an edited or older unit would not report one. */
-  async #canHearRequests(): Promise<boolean> {
+  async #canDetectRequests(): Promise<boolean> {
     const { config, ports, progress } = this.#context;
     const [[boot, requested], unpark, state] = await Promise.all([
       ports.systemd.list([bootTarget, requestedTarget]),
       ports.systemd.unit(unparkUnit),
       ports.systemd.systemState(),
     ]);
-    if (state !== 'starting' || !isUp(boot) || isUp(requested) || requested?.loadState !== 'loaded') return false;
-    const areLinked = daemonsOf(config).every(unit => progress.facts.get(unit)?.wants.includes(unparkUnit));
-    return areLinked && unpark.wants.includes(requestedTarget);
+    if (state !== 'starting' || !isUp(boot)) return false;
+    if (isUp(requested) || requested?.loadState !== 'loaded') return false;
+    const doDaemonsWantUnpark = daemonsOf(config).every(unit => progress.facts.get(unit)?.wants.includes(unparkUnit));
+    return doDaemonsWantUnpark && unpark.wants.includes(requestedTarget);
   }
 
   /** True if a daemon waits for a job that the gate does not block. That job would delay the boot without muster too. */

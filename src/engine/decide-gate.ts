@@ -1,19 +1,19 @@
 /**
- * The states of the gate, and what muster does in each. docs/design.md draws them. The boot waits with all its jobs
- * queued only in a plain wait, and only once. In doubt muster parks, because a node with parked jobs blocks nobody.
+ * The states of the gate, and what muster does in each. docs/design.md draws them. The jobs stay queued only in an
+ * ordinary wait, and only once in a boot. In doubt muster parks them, because parked jobs block nobody.
  */
 
 /** Each state has the facts that its decision needs, so muster asks systemd for no others. */
 export type GateState =
-  /** In its first seconds, a wait neither ends the boot nor heeds a request for the cluster. */
+  /** In the first seconds of a wait, muster neither parks the jobs nor accepts a start request for the cluster. */
   | { readonly is: 'quiet' }
-  /** Those seconds or the attempt are over, and the boot either goes on waiting or ends. */
+  /** The first seconds are over, or muster is about to exit. It either keeps the jobs queued or parks them. */
   | ({ readonly is: 'deciding' } & WaitFacts & FirstFacts)
-  /** The boot waits. muster and its fallback let a request for the cluster through. */
+  /** The jobs stay queued. muster and its fallback let a start request for the cluster through. */
   | ({ readonly is: 'listening' } & WaitFacts)
-  /** Such a request has come. */
+  /** Somebody has requested a start of the cluster. */
   | { readonly is: 'requested' }
-  /** A stop has just reached a daemon. Parking would look like more stops to stop-orders.ts, which judges it. */
+  /** A stop has just reached a daemon, and stop-requests.ts still evaluates it. Parking would look like more stops. */
   | { readonly is: 'judging-stop' }
   /** A service before the daemons has its turn, but cannot pass the gate alone. */
   | { readonly is: 'blocked' }
@@ -27,10 +27,10 @@ export type GateState =
   | { readonly is: 'open' };
 
 export interface WaitFacts {
-  /** corosync.conf has a mistake, which no wait mends. */
+  /** corosync.conf has a mistake, which no wait fixes. */
   readonly isPointless: boolean;
   readonly hasDaemonLostJob: boolean;
-  /** The gate holds back the unit of a prerequisite, or a pcsd that the ending attempt still has to start. */
+  /** The gate holds back the unit of a prerequisite, or a pcsd that muster still has to start before it exits. */
   readonly blocksNeededUnit: boolean;
   /** Parking would stop a service that the cluster waits for, so that its port would never open. */
   readonly wouldStopPrerequisite: boolean;
@@ -38,22 +38,22 @@ export interface WaitFacts {
   /** The node pauses after a crash. */
   readonly isPaused: boolean;
   readonly isPastBootWait: boolean;
-  /** The unit of a prerequisite delays the boot by itself, so parking would not end the boot. */
+  /** The unit of a prerequisite delays multi-user.target by itself, so parking would gain nothing. */
   readonly isDelayedByPrerequisite: boolean;
 }
 
-/** These facts matter only until muster listens. */
+/** These facts matter only before the state `listening`. */
 export interface FirstFacts {
   /** A prerequisite has requested the cluster, and would fail if parking cancelled that. */
   readonly isRequestedByPrerequisite: boolean;
   /** This boot has waited before, and the gate has shut again. */
   readonly hasWaitedBefore: boolean;
   readonly canHearRequests: boolean;
-  /** The attempt ends while other jobs are ahead of the daemons, so `bootWait` has not begun. */
+  /** muster exits while other jobs are ahead of the daemons, so `bootWait` has not begun. */
   readonly hasJobsAhead: boolean;
 }
 
-/** boot-queue.ts carries these out. */
+/** boot-job-queue.ts carries these out. */
 export type GateAction =
   | 'none'
   | 'keep-queued'
@@ -73,10 +73,10 @@ export function decideGate(state: GateState): GateAction {
       return 'none';
     case 'deciding':
       if (state.isRequestedByPrerequisite) return 'heed-request';
-      if (state.hasWaitedBefore || !state.canHearRequests || mustEndBoot(state)) return 'park';
+      if (state.hasWaitedBefore || !state.canHearRequests || mustPark(state)) return 'park';
       return state.hasJobsAhead ? 'keep-queued' : 'listen';
     case 'listening':
-      return mustEndBoot(state) ? 'park' : 'keep-queued';
+      return mustPark(state) ? 'park' : 'keep-queued';
     case 'requested':
       return 'wake-run';
     case 'blocked':
@@ -90,7 +90,7 @@ export function decideGate(state: GateState): GateAction {
   }
 }
 
-function mustEndBoot(facts: WaitFacts): boolean {
+function mustPark(facts: WaitFacts): boolean {
   if (facts.isPointless || facts.hasDaemonLostJob || facts.blocksNeededUnit) return true;
   if (facts.wouldStopPrerequisite) return false;
   if (facts.isPastDeadline || facts.isPaused) return true;

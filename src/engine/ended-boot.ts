@@ -1,4 +1,4 @@
-/** Looks after a node whose boot has ended without the cluster. Some parked units have to start all the same. */
+/** Once the jobs are parked, starts those units that must not wait for the cluster. */
 import { startWithoutCluster } from '../gate/owed.ts';
 import type { ParkedUnit } from '../gate/parked-list.ts';
 import { leaveQueue } from '../gate/parking.ts';
@@ -31,17 +31,18 @@ export class EndedBoot {
     const { ports, progress } = this.#context;
     if (isBoot(this.#context) && progress.isUntouched) await leaveQueue(ports, { unlessAwaited: true });
     const isPaused = ports.clock.now() < progress.pausedUntil;
-    if (this.#isDoomed && this.doom?.isRejected && !isPaused) await letCorosyncFail(this.#context);
+    const isSureToFail = this.#isFailureExpected && this.doom?.isRejected;
+    if (isSureToFail && !isPaused) await letCorosyncFail(this.#context);
     await startWithoutCluster(parked => this.isDue(parked), ports, this.#context.stop.signal);
   }
 
   /** True if the unit starts without the cluster, because corosync cannot start or a prerequisite waits for the unit. */
   isDue({ unit, role, isLate }: ParkedUnit): boolean {
     if (role === 'own' || role === 'needs' || isLate) return false;
-    return this.#isDoomed || awaitedUnits(this.#context.config, { beforeCorosync: true }).has(unit);
+    return this.#isFailureExpected || awaitedUnits(this.#context.config, { beforeCorosync: true }).has(unit);
   }
 
-  get #isDoomed(): boolean {
+  get #isFailureExpected(): boolean {
     if (this.doom === undefined) return false;
     return !this.doom.mayBeLate || this.#context.ports.clock.now() >= this.#bootWait.dueAt;
   }

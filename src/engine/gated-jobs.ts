@@ -1,4 +1,4 @@
-/** Reads the jobs behind the gate, and parks them. boot-queue.ts says when, and lets no two changes overlap. */
+/** Reads the jobs behind the gate, and parks them. boot-job-queue.ts says when, and lets no two changes overlap. */
 import { jobsBehindTheGate, unitsBehindTheGate, type JobGraph, type QueuedUnit } from '../gate/behind-the-gate.ts';
 import type { ParkedUnit } from '../gate/parked-list.ts';
 import { openGate, park } from '../gate/parking.ts';
@@ -15,17 +15,20 @@ import { isStackInOrder, laterServicesToPark, maySkipCorosync } from './turns.ts
 export class GatedJobs {
   readonly #context: RunContext;
   readonly #bootWait: BootWait;
-  readonly #waiting: WaitingUnits;
+  readonly #waitingUnits: WaitingUnits;
   /** The jobs behind the gate at the latest check. */
   #graph: JobGraph = new Map();
-  /** The first reading of those jobs, until their units are listed. It takes a call for each job, so it is shared. */
-  #firstGraph: Promise<JobGraph> | undefined;
+  /**
+   * The first read of those jobs, kept until their units are listed. Callers share it, because it costs one D-Bus call
+   * for each job.
+   */
+  #prefetchedGraph: Promise<JobGraph> | undefined;
   #parkedAt: Milliseconds | undefined;
 
   constructor(context: RunContext, bootWait: BootWait, waiting: WaitingUnits) {
     this.#context = context;
     this.#bootWait = bootWait;
-    this.#waiting = waiting;
+    this.#waitingUnits = waiting;
   }
 
   get areQueued(): boolean {
@@ -37,11 +40,12 @@ export class GatedJobs {
   }
 
   beginFirstReading(): Promise<JobGraph> {
-    return (this.#firstGraph = jobsBehindTheGate(this.#context.ports.systemd));
+    this.#prefetchedGraph = jobsBehindTheGate(this.#context.ports.systemd);
+    return this.#prefetchedGraph;
   }
 
   forgetFirstReading(): void {
-    this.#firstGraph = undefined;
+    this.#prefetchedGraph = undefined;
   }
 
   /**
@@ -51,11 +55,11 @@ export class GatedJobs {
   async unitsHeldBack(): Promise<Pick<ReadonlySet<string>, 'has'>> {
     const { unitStates } = this.#context;
     const isUnread = isGateShut(this.#context) && this.#graph.size === 0;
-    const atFirst = isUnread ? await this.#readGraph() : this.#graph;
+    const initialGraph = isUnread ? await this.#readGraph() : this.#graph;
     return {
       has: unit => {
         if (unit === gateUnit) return unitStates.get(gateUnit)?.activeState !== 'deactivating';
-        return this.#graph.has(unit) || atFirst.has(unit);
+        return this.#graph.has(unit) || initialGraph.has(unit);
       },
     };
   }
@@ -64,12 +68,12 @@ export class GatedJobs {
   async update(): Promise<JobGraph> {
     const { wakeup } = this.#context;
     const graph = await this.#readGraph();
-    await this.#waiting.noteRestartedBoundUnits();
-    await this.#waiting.reviewBoundUnits();
-    const isSame = graph.size === this.#graph.size && [...graph.keys()].every(unit => this.#graph.has(unit));
-    if (graph.size > 0 && !isSame) {
-      await this.#waiting.reviewStops();
-      await this.#waiting.add(await this.#readQueued(graph), graph);
+    await this.#waitingUnits.noteRestartedBoundUnits();
+    await this.#waitingUnits.reviewBoundUnits();
+    const isUnchanged = graph.size === this.#graph.size && [...graph.keys()].every(unit => this.#graph.has(unit));
+    if (graph.size > 0 && !isUnchanged) {
+      await this.#waitingUnits.reviewStops();
+      await this.#waitingUnits.add(await this.#readQueued(graph), graph);
       wakeup.poke();
     }
     this.#graph = graph;
@@ -87,20 +91,21 @@ export class GatedJobs {
   /** Parks the jobs that systemd would run before their turn in muster.yaml. */
   async parkOutOfTurn(graph: JobGraph): Promise<void> {
     const { config, ports, progress } = this.#context;
-    const isUnderWay = this.#bootWait.isRequested || clusterDaemons.some(unit => progress.handled.has(unit));
-    if (!isUnderWay && (!isStackInOrder(this.#context, graph) || (await maySkipCorosync(this.#context)))) {
-      await park(await this.#readQueued(graph), ports);
-      return this.#waiting.load();
+    const isClusterStarting = this.#bootWait.isRequested || clusterDaemons.some(unit => progress.handled.has(unit));
+    if (!isClusterStarting) {
+      const mustParkAll = !isStackInOrder(this.#context, graph) || (await maySkipCorosync(this.#context));
+      if (mustParkAll) {
+        await park(await this.#readQueued(graph), ports);
+        return this.#waitingUnits.load();
+      }
     }
 
     const later = laterServicesToPark(this.#context, graph);
     if (later.length === 0) return;
     const services = config.services.filter(({ unit }) => clusterDaemons.includes(unit) || later.includes(unit));
     const queued = await this.#readQueued(graph, services);
-    await park(
-      queued.filter(entry => !entry.comesWithDaemon && (entry.isLate || later.includes(entry.unit))),
-      ports,
-    );
+    const toPark = queued.filter(entry => !entry.comesWithDaemon && (entry.isLate || later.includes(entry.unit)));
+    await park(toPark, ports);
   }
 
   /**
@@ -111,17 +116,21 @@ export class GatedJobs {
     const { config, ports } = this.#context;
     const queued = (await this.#readQueued(this.#graph)).filter(({ unit }) => unit !== passing);
     const [requested, waiting] = await ports.systemd.list([requestedTarget, waitingTarget]);
-    if (isUp(requested) && (this.#bootWait.isListening || !isUp(waiting))) {
-      await this.#waiting.leaveToNextStart();
+    const acceptsRequests = this.#bootWait.isListening || !isUp(waiting);
+    if (isUp(requested) && acceptsRequests) {
+      await this.#waitingUnits.leaveToNextStart();
       await openGate(ports);
       this.#graph = new Map();
       return undefined;
     }
 
     const parked = await park(queued, ports);
-    await this.#waiting.load();
+    await this.#waitingUnits.load();
     const hasCancelledRequest = !isUp(requested) && (await ports.systemd.list([requestedTarget])).some(isUp);
-    if (hasCancelledRequest) for (const unit of daemonsOf(config).toReversed()) await ports.systemd.start(unit);
+    if (hasCancelledRequest) {
+      // Parking has removed the job of a start request that came meanwhile, so muster repeats that request.
+      for (const unit of daemonsOf(config).toReversed()) await ports.systemd.start(unit);
+    }
     this.#parkedAt ??= ports.clock.now();
     await openGate(ports);
     await this.#bootWait.end();
@@ -130,7 +139,7 @@ export class GatedJobs {
   }
 
   #readGraph(): Promise<JobGraph> {
-    return this.#firstGraph ?? jobsBehindTheGate(this.#context.ports.systemd);
+    return this.#prefetchedGraph ?? jobsBehindTheGate(this.#context.ports.systemd);
   }
 
   async #readQueued(graph: JobGraph, services = this.#context.config.services): Promise<QueuedUnit[]> {

@@ -1,25 +1,27 @@
 /** Starts the unit of a prerequisite, but not the services of the cluster that its unit file pulls in. */
+import type { Config } from '../config/config.ts';
 import { untilAborted } from '../lib/async.ts';
 import { isUp, startIsQueued, type JobRequest, type UnitFacts, type UnitState } from '../systemd/systemd.ts';
 import { unitsOf, type RunContext } from './context.ts';
 import { judgeJobEnd, requestStart } from './job.ts';
 
 /** muster follows a unit's dependencies through at most this many units. The limit only prevents an endless loop. */
-const mostUnits = 500;
+const maxUnits = 500;
 
 /** Returns the first service of the cluster that even `requestWithoutCluster` would start with this unit. */
 export async function clusterServiceNeededBy(context: RunContext, unit: UnitFacts): Promise<string | undefined> {
   const services = unitsOf(context.config);
   const seen = new Set([unit.name]);
-  const needless = requestedServices(context, unit);
+  const omitted = listOmittableServices(context.config, unit);
   let level = [unit];
-  while (level.length > 0 && seen.size < mostUnits) {
+  while (level.length > 0 && seen.size < maxUnits) {
     const found = level.find(({ id }) => services.includes(id));
     if (found) return found.id;
     const names = level.flatMap(facts =>
-      dependencies(facts).filter(name => facts !== unit || !needless.includes(name)),
+      listDependencies(facts).filter(name => facts !== unit || !omitted.includes(name)),
     );
-    const unseen = names.filter(name => !seen.has(name) && seen.add(name));
+    const unseen = [...new Set(names)].filter(name => !seen.has(name));
+    for (const name of unseen) seen.add(name);
     level = await Promise.all(unseen.map(name => context.ports.systemd.unit(name)));
   }
   return undefined;
@@ -30,12 +32,12 @@ export async function requestWithoutCluster(
   unit: UnitFacts,
   signal: AbortSignal,
 ): Promise<JobRequest> {
-  const needless = requestedServices(context, unit);
-  if (needless.length === 0) return requestStart(context, unit.name);
+  const omitted = listOmittableServices(context.config, unit);
+  if (omitted.length === 0) return requestStart(context, unit.name);
 
   // systemd can leave out only all dependencies of a start, so muster requests the others by themselves.
   const { systemd } = context.ports;
-  const names = [...unit.requires, ...unit.bindsTo, ...unit.wants].filter(name => !needless.includes(name));
+  const names = [...unit.requires, ...unit.bindsTo, ...unit.wants].filter(name => !omitted.includes(name));
   const others = (await systemd.list(names)).filter(other => !isUp(other));
   // They are requested together, because systemd orders only jobs that are queued at the same time.
   const starts = Promise.all(others.map(other => startDependency(context, other, unit)));
@@ -68,12 +70,12 @@ async function startDependency(
 }
 
 /** Returns the services of the cluster that the unit pulls in, although its unit file lets it start without them. */
-function requestedServices({ config }: RunContext, { wants, requires, before, after }: UnitFacts): string[] {
+function listOmittableServices(config: Config, { wants, requires, before, after }: UnitFacts): string[] {
   const wanted = wants.filter(name => !after.includes(name) && !requires.includes(name));
   const requiredLater = requires.filter(name => before.includes(name));
   return [...wanted, ...requiredLater].filter(name => unitsOf(config).includes(name));
 }
 
-function dependencies({ requires, requisite, bindsTo, wants }: UnitFacts): string[] {
+function listDependencies({ requires, requisite, bindsTo, wants }: UnitFacts): string[] {
   return [...requires, ...requisite, ...bindsTo, ...wants];
 }

@@ -22,26 +22,26 @@ const heldInWait: Ending = {
   advice,
 };
 
-/** Listens during one attempt to start the cluster. muster's own stops come after that. */
+/** Watches while muster waits for and starts the cluster. Dispose of it before muster itself stops a daemon. */
 export class StopOrders implements Disposable {
   readonly #context: RunContext;
   readonly #bootWait: BootWait;
-  readonly #listening = scope();
+  readonly #watchScope = scope();
   readonly #sources: StopSources;
   /** The daemons that got a job while they ran, and have not come back. A daemon that dies gets none. */
-  readonly #stopped = new Set<string>();
-  #judging: Promise<void> = Promise.resolve();
+  readonly #stoppedDaemons = new Set<string>();
+  #evaluation: Promise<void> = Promise.resolve();
   #isHeld = false;
 
   constructor(context: RunContext, bootWait: BootWait) {
     this.#context = context;
     this.#bootWait = bootWait;
-    this.#sources = new StopSources(context, this.#listening.signal);
+    this.#sources = new StopSources(context, this.#watchScope.signal);
     for (const unit of daemonsOf(context.config)) this.#watchDaemon(unit);
   }
 
   [Symbol.dispose](): void {
-    this.#listening[Symbol.dispose]();
+    this.#watchScope[Symbol.dispose]();
   }
 
   /** The outcome `held`, once somebody has stopped the cluster that muster was about to start. */
@@ -49,9 +49,9 @@ export class StopOrders implements Disposable {
     return this.#isHeld ? heldInWait : undefined;
   }
 
-  /** Like `held`, but it first finishes judging a stop that has just come. */
+  /** Like `held`, but it first finishes evaluating a stop that has just come. */
   async heldNow(): Promise<Ending | undefined> {
-    await untilAborted(this.#judging, this.#context.stop.signal);
+    await untilAborted(this.#evaluation, this.#context.stop.signal);
     return this.held;
   }
 
@@ -59,17 +59,17 @@ export class StopOrders implements Disposable {
   async heed(): Promise<void> {
     const { config, ports, unitStates, progress } = this.#context;
     if (!isBoot(this.#context)) return;
-    const daemons = leavesDaemonsOut(this.#context) ? await daemonsOfTheBoot(this.#context) : daemonsOf(config);
+    const daemons = leavesDaemonsOut(this.#context) ? await findDaemonsStartedAtBoot(this.#context) : daemonsOf(config);
     if (daemons.length === 0) return;
     await unitStates.follow([waitingTarget]);
     if (unitStates.get(waitingTarget)?.loadState !== 'loaded') return;
 
     const wasUpAtFirst = isUp(unitStates.get(waitingTarget));
-    this.#judging = this.#sources.follow(daemons).catch(logError);
+    this.#evaluation = this.#sources.follow(daemons).catch(logError);
     this.#watchTarget(wasUpAtFirst);
     if (progress.isUntouched && (await this.#hasMissedStop(wasUpAtFirst))) {
-      await this.#judging;
-      await this.#judge();
+      await this.#evaluation;
+      await this.#holdOrDismiss();
     } else if (!wasUpAtFirst) {
       // The target is also down after muster's own stop of corosync. Start it again to notice the next stop.
       await ports.systemd.start(waitingTarget);
@@ -83,7 +83,7 @@ export class StopOrders implements Disposable {
     if (outcome !== 'failed' || !daemonsOf(config).includes(culprit) || reasonCode === 'ended-for-good') return ending;
 
     const reason = `somebody stopped ${culprit} before muster had verified the node, so muster does not start it again`;
-    if (this.#stopped.has(culprit) && unitStates.get(culprit)?.activeState !== 'failed')
+    if (this.#stoppedDaemons.has(culprit) && unitStates.get(culprit)?.activeState !== 'failed')
       return { outcome: 'held', reason, advice, keepsCorosync: true };
     if (reasonCode === 'start-cancelled' && (await this.heldNow())) return { outcome: 'held', reason, advice };
     return ending;
@@ -92,66 +92,69 @@ export class StopOrders implements Disposable {
   #watchDaemon(unit: string): void {
     const { unitStates } = this.#context;
     let before = unitStates.get(unit);
-    const note = () => {
+    const onChange = () => {
       const state = unitStates.get(unit);
-      if (isUp(before) && state?.job && state.job.id !== before?.job?.id) this.#stopped.add(unit);
-      if (isUp(state) && !state?.job) this.#stopped.delete(unit);
+      const hasNewJob = state?.job !== undefined && state.job.id !== before?.job?.id;
+      if (isUp(before) && hasNewJob) this.#stoppedDaemons.add(unit);
+      if (isUp(state) && !state?.job) this.#stoppedDaemons.delete(unit);
       before = state;
     };
-    unitStates.onChange(unit, note, this.#listening.signal);
+    unitStates.onChange(unit, onChange, this.#watchScope.signal);
   }
 
   #watchTarget(wasUpAtFirst: boolean): void {
     const { unitStates, ports } = this.#context;
-    const judgeIfStillDown = async () => {
+    const evaluateStop = async () => {
       // `systemctl restart corosync` also stops the target for a moment.
-      const { unit } = await (await ports.systemd.follow(waitingTarget)).ended;
-      if (isDown(unit)) await this.#judge();
-      else await this.#dismiss();
+      const job = await ports.systemd.follow(waitingTarget);
+      const { unit } = await job.ended;
+      if (isDown(unit)) await this.#holdOrDismiss();
+      else await this.#dismissStop();
     };
 
     let wasUp = wasUpAtFirst;
-    const note = () => {
+    const onChange = () => {
       const isUpNow = isUp(unitStates.get(waitingTarget));
-      if (wasUp && !isUpNow) this.#judging = this.#judging.then(judgeIfStillDown).catch(logError);
+      if (wasUp && !isUpNow) this.#evaluation = this.#evaluation.then(evaluateStop).catch(logError);
       wasUp = isUpNow;
     };
-    unitStates.onChange(waitingTarget, note, this.#listening.signal);
+    unitStates.onChange(waitingTarget, onChange, this.#watchScope.signal);
   }
 
-  /** Decides whether the latest stop of muster-waiting.target was an order that still holds. */
-  async #judge(): Promise<void> {
+  /** Holds the node if the latest stop of muster-waiting.target was a stop request that no start has overruled. */
+  async #holdOrDismiss(): Promise<void> {
     const { ports, wakeup } = this.#context;
     // systemd forgets the time if nothing refers to the target any more, as after the removal of muster.
     const stoppedAt = (await ports.systemd.unit(waitingTarget)).activeExitAt || ports.clock.now();
-    if (stoppedAt <= (await this.#dismissedUntil())) return;
+    if (stoppedAt <= (await this.#readDismissedUntil())) return;
 
-    const wasOrder = await this.#sources.wasOrder(stoppedAt);
+    const wasStopRequest = await this.#sources.wasOrder(stoppedAt);
     const isStartedSince = (await ports.systemd.list([requestedTarget])).some(isUp);
     if (isStartedSince) await this.#bootWait.heedRequest();
-    if (wasOrder && !isStartedSince) this.#isHeld = true;
-    else await this.#dismiss();
+    if (wasStopRequest && !isStartedSince) this.#isHeld = true;
+    else await this.#dismissStop();
     wakeup.poke();
   }
 
-  /** Listens for the next stop, and keeps the next attempt of muster.service from taking this one for an order. */
-  async #dismiss(): Promise<void> {
+  /** Starts the target again for the next stop, and records for later invocations that this one does not count. */
+  async #dismissStop(): Promise<void> {
     const { files, systemd } = this.#context.ports;
     const { activeExitAt } = await systemd.unit(waitingTarget);
     await files.write(noOrderNote, `${Math.ceil(activeExitAt * 1000)}\n`).catch(logError);
     await systemd.start(waitingTarget);
   }
 
-  async #dismissedUntil(): Promise<Milliseconds> {
+  async #readDismissedUntil(): Promise<Milliseconds> {
     const mayBeParking = isGateShut(this.#context);
-    const note = await this.#context.ports.files.read(noOrderNote).catch(logError);
-    if (note === undefined) return -Infinity;
-    if (/^\d+\n/.test(note)) return Number(note) / 1000;
-    // The fallback of 0.4.0 notes no time until it has parked the jobs. A killed script must not silence later stops.
+    const text = await this.#context.ports.files.read(noOrderNote).catch(logError);
+    if (text === undefined) return -Infinity;
+    if (/^\d+\n/.test(text)) return Number(text) / 1000;
+    // The fallback of 0.4.0 writes no time until it has parked the jobs. If it was killed, later stops must still
+    // count.
     return mayBeParking ? Infinity : -Infinity;
   }
 
-  /** True if the target has stopped while muster was not running: before it began, or between two attempts. */
+  /** True if the target has stopped while muster was not running: before it began, or between two invocations. */
   async #hasMissedStop(isTargetUp: boolean): Promise<boolean> {
     const { ports, lastOwnStop = 0 } = this.#context;
     // `pcs cluster stop` leaves muster-waiting.target down. If it is up, somebody has started muster.service since, which
@@ -171,16 +174,16 @@ export class StopOrders implements Disposable {
 }
 
 /** A service is inactive for less than this during a restart, because its `RestartSec=` counts as starting. */
-const longestRestartGap: Milliseconds = 1000;
+const maxRestartGapMs: Milliseconds = 1000;
 
 /** True if the latest start of the service was a restart, by systemd or by hand, and has brought the target back. */
 function hasStartedByRestart(target: UnitFacts, { inactiveEnterAt, inactiveExitAt }: UnitFacts): boolean {
-  if (inactiveEnterAt === 0 || inactiveExitAt - inactiveEnterAt > longestRestartGap) return false;
+  if (inactiveEnterAt === 0 || inactiveExitAt - inactiveEnterAt > maxRestartGapMs) return false;
   return target.activeEnterAt >= inactiveEnterAt;
 }
 
 /** Returns the daemons that systemd starts at boot. corosync needs no link of its own, because pacemaker requires it. */
-async function daemonsOfTheBoot({ ports }: RunContext): Promise<string[]> {
+async function findDaemonsStartedAtBoot({ ports }: RunContext): Promise<string[]> {
   const enabled = await enabledButUnlisted([], ports.systemd);
   return enabled.includes(pacemaker) ? [...new Set([corosync, ...enabled])] : enabled;
 }
@@ -194,15 +197,16 @@ export async function heldByConflict(
   parkedDaemons: readonly string[],
 ): Promise<Ending | undefined> {
   if (!isBoot(context)) return undefined;
-  const factsOf = (units: readonly string[]) => Promise.all(units.map(unit => context.ports.systemd.unit(unit)));
-  const conflicting = await factsOf((await factsOf(parkedDaemons)).flatMap(({ conflictedBy }) => conflictedBy));
+  const readUnits = (units: readonly string[]) => Promise.all(units.map(unit => context.ports.systemd.unit(unit)));
+  const daemons = await readUnits(parkedDaemons);
+  const conflicting = await readUnits(daemons.flatMap(({ conflictedBy }) => conflictedBy));
   const running = conflicting.filter(unit => !isInactive(unit));
   if (running.length === 0) return undefined;
 
-  // A later `systemctl start muster` overrules it, and that starts the fallback too.
+  // A later `systemctl start muster` overrules the conflict. It also starts the fallback, which shows its time.
   const { activeEnterAt } = await context.ports.systemd.unit(fallbackUnit);
-  const rival = running.find(({ inactiveExitAt }) => inactiveExitAt > activeEnterAt);
-  if (!rival) return undefined;
-  const reason = `${rival.name} was started while muster waited. It conflicts with the cluster, so muster does not start that`;
+  const conflictingUnit = running.find(({ inactiveExitAt }) => inactiveExitAt > activeEnterAt);
+  if (!conflictingUnit) return undefined;
+  const reason = `${conflictingUnit.name} was started while muster waited. It conflicts with the cluster, so muster does not start that`;
   return { outcome: 'held', reason, advice };
 }

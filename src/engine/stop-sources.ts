@@ -1,7 +1,7 @@
 /**
- * Tells an order to stop the cluster from other stops that reach muster-waiting.target. An administrator may stop a unit
- * that pacemaker requires, to repair it, or a daemon that this node does not use. pacemaker's package stops the daemon
- * for the time of an upgrade.
+ * Distinguishes a request to stop the cluster from other stops that reach muster-waiting.target. An administrator may
+ * stop a unit that pacemaker requires, to repair it, or a daemon that this node does not use. pacemaker's package stops
+ * the daemon for the time of an upgrade.
  */
 import { clusterDaemons, corosync, pacemaker } from '../cluster/units.ts';
 import type { Milliseconds } from '../lib/duration.ts';
@@ -10,12 +10,15 @@ import { askOnce, reach } from '../systemd/unit-graph.ts';
 import { isGateShut, type RunContext } from './context.ts';
 
 /** The jobs of one stop are queued together. muster allows this much time between them, because signals may be late. */
-const together: Milliseconds = 1000;
+const sameStopWindowMs: Milliseconds = 1000;
 /** `systemctl stop` with several units has requested them all after this time. */
-const restOfCommand: Milliseconds = 200;
+const restOfCommandMs: Milliseconds = 200;
 
-/** systemd passes a stop of these units on to this one. Nobody repairs the slices and the targets of the early boot. */
-const stoppedBy = ({ requires, bindsTo, requisite, partOf }: UnitFacts): string[] =>
+/**
+ * Returns the units whose stop systemd propagates to this one. It leaves out slices and units of the early boot,
+ * because nobody stops those for a repair.
+ */
+const listStopSources = ({ requires, bindsTo, requisite, partOf }: UnitFacts): string[] =>
   [...requires, ...bindsTo, ...requisite, ...partOf].filter(
     unit => !/\.slice$|^(sysinit\.target|-\.mount)$/.test(unit),
   );
@@ -32,7 +35,7 @@ export class StopSources {
   /** The daemons that this node uses. */
   #daemons: readonly string[] = [];
   /** For each of those daemons, the units whose stop systemd passes on to it. */
-  readonly #below = new Map<string, ReadonlySet<string>>();
+  readonly #sourcesByDaemon = new Map<string, ReadonlySet<string>>();
   /** The latest jobs, except those that have turned out to be starts. Signals omit the type of a job. */
   #jobs: SeenJob[] = [];
   #followsSince: Milliseconds = Infinity;
@@ -42,63 +45,70 @@ export class StopSources {
     this.#signal = signal;
   }
 
-  /** Begins to note the jobs of the units whose stop can reach the target. */
+  /** Begins to record the jobs of the units whose stop can reach the target. */
   async follow(daemons: readonly string[]): Promise<void> {
     const { unitStates, ports, progress } = this.#context;
     this.#daemons = daemons;
-    const ask = askOnce(ports.systemd);
-    const factsOf = async (unit: string) => progress.facts.get(unit) ?? (await ask(unit));
+    const readCached = askOnce(ports.systemd);
+    const readUnit = async (unit: string) => progress.facts.get(unit) ?? (await readCached(unit));
     // systemd passes a stop on only through a daemon that has a job.
     for (const daemon of isGateShut(this.#context) ? daemons : [])
-      this.#below.set(daemon, await reach([daemon], factsOf, stoppedBy));
+      this.#sourcesByDaemon.set(daemon, await reach([daemon], readUnit, listStopSources));
 
-    const units = [...clusterDaemons, ...this.#required];
+    const units = [...clusterDaemons, ...this.#requiredUnits];
     await unitStates.follow(units);
-    for (const unit of units) this.#watch(unit);
+    for (const unit of units) this.#recordJobs(unit);
     this.#followsSince = ports.clock.now();
   }
 
-  /** True if a person has given the stop at this time to a daemon that this node uses. */
+  /**
+   * Returns true if the stop at this time was a person's request for a daemon that this node uses. If the first job
+   * does not prove that, it waits for the rest of the command, and then forgets the recorded jobs.
+   */
   async wasOrder(stoppedAt: Milliseconds): Promise<boolean> {
     if (stoppedAt < this.#followsSince) return !(await this.#hasRequiredChanged(stoppedAt));
     const { ports } = this.#context;
-    const recent = () => this.#jobs.filter(({ at }) => at >= stoppedAt - together);
+    const listRecentJobs = () => this.#jobs.filter(({ at }) => at >= stoppedAt - sameStopWindowMs);
 
     // systemd numbers the job of the unit that somebody has named before the jobs that follow from it.
-    const [named] = recent()
-      .sort((one, other) => one.id - other.id)
+    const [origin] = listRecentJobs()
+      .sort((first, second) => first.id - second.id)
       .map(({ unit }) => unit);
-    if (named === undefined) return true;
-    if (this.#daemons.includes(named) && !(await this.#isBeingUpgraded(named))) return true;
+    if (origin === undefined) return true;
+    if (this.#daemons.includes(origin) && !(await this.#isBeingUpgraded(origin))) return true;
 
-    await ports.clock.sleep(restOfCommand, this.#signal);
-    const jobs = recent();
+    await ports.clock.sleep(restOfCommandMs, this.#signal);
+    const jobs = listRecentJobs();
     this.#jobs = [];
     return this.#daemons.some(daemon => {
-      const explained = daemon === named || this.#below.get(daemon)?.has(named) ? 1 : 0;
-      return jobs.filter(({ unit }) => unit === daemon).length > explained;
+      // The first stop accounts for one job of each daemon that it reaches. Any further job is a request of its own.
+      const expectedJobs = daemon === origin || this.#sourcesByDaemon.get(daemon)?.has(origin) ? 1 : 0;
+      return jobs.filter(({ unit }) => unit === daemon).length > expectedJobs;
     });
   }
 
-  get #required(): string[] {
-    const units = new Set([...this.#below.values()].flatMap(below => [...below]));
+  get #requiredUnits(): string[] {
+    const units = new Set([...this.#sourcesByDaemon.values()].flatMap(sources => [...sources]));
     return [...units].filter(unit => !clusterDaemons.includes(unit));
   }
 
-  #watch(unit: string): void {
+  #recordJobs(unit: string): void {
     const { unitStates, ports } = this.#context;
     let before = unitStates.get(unit);
-    const note = (state: UnitState) => {
+    const onChange = (state: UnitState) => {
       const { job } = state;
       const at = ports.clock.now();
-      if (job && job.id !== before?.job?.id)
-        this.#jobs = [...this.#jobs.filter(old => old.at > at - 10 * together), { unit, id: job.id, at }];
+      if (job && job.id !== before?.job?.id) {
+        const recentJobs = this.#jobs.filter(old => old.at > at - 10 * sameStopWindowMs);
+        this.#jobs = [...recentJobs, { unit, id: job.id, at }];
+      }
 
-      const startJob = isInactive(before) && !isInactive(state) ? (job ?? before?.job) : undefined;
-      if (startJob) this.#jobs = this.#jobs.filter(({ id }) => id !== startJob.id);
+      const hasStarted = isInactive(before) && !isInactive(state);
+      const latestJob = job ?? before?.job;
+      if (hasStarted && latestJob) this.#jobs = this.#jobs.filter(({ id }) => id !== latestJob.id);
       before = state;
     };
-    unitStates.onChange(unit, note, this.#signal);
+    unitStates.onChange(unit, onChange, this.#signal);
   }
 
   /** Only Debian's packages of Pacemaker stop their daemon. That of corosync and all .rpm packages restart it. */
@@ -111,10 +121,11 @@ export class StopSources {
 
   /** muster has no signals from before this run. So it asks whether a required unit has stopped or started since. */
   async #hasRequiredChanged(stoppedAt: Milliseconds): Promise<boolean> {
-    const required = await Promise.all(this.#required.map(unit => this.#context.ports.systemd.unit(unit)));
+    const required = await Promise.all(this.#requiredUnits.map(unit => this.#context.ports.systemd.unit(unit)));
     return required.some(({ activeExitAt, inactiveEnterAt, inactiveExitAt, job }) => {
       const isStartedAgain = inactiveEnterAt > 0 && inactiveExitAt > Math.max(stoppedAt, inactiveEnterAt);
-      return job?.type === 'stop' || (activeExitAt > 0 && activeExitAt >= stoppedAt - together) || isStartedAgain;
+      const hasStopped = activeExitAt > 0 && activeExitAt >= stoppedAt - sameStopWindowMs;
+      return job?.type === 'stop' || hasStopped || isStartedAgain;
     });
   }
 }

@@ -35,16 +35,16 @@ export interface QueuedUnit extends ParkedUnit {
  * systemd's standard boot targets (systemd.special(7)). muster never cancels their jobs or follows the ordering past
  * them, because the boot must continue through them.
  */
-const ofTheBoot =
+const bootTargetPattern =
   /^(multi-user|graphical|default|basic|sysinit|timers|sockets|paths|getty(-pre)?|network(-pre|-online)?|(local|remote)-fs(-pre)?|(remote-)?cryptsetup|swap|nss-(user-)?lookup|time-(set|sync)|rpcbind|machines|boot-complete|cloud-(init|config)|resource-agents-deps)\.target$/;
 /**
  * The units needed for a login, whose jobs muster never cancels. One line of fstab can order them after the cluster,
  * but an administrator must still get in.
  */
-const ofTheLogin =
+const loginUnitPattern =
   /^(systemd-(user-sessions|logind)|sshd?|dropbear|dbus(-broker)?|display-manager|(console-|container-|serial-)?getty(@.*)?|muster)\.(service|socket)$/;
 
-export const isNeverParked = (unit: string): boolean => ofTheBoot.test(unit) || ofTheLogin.test(unit);
+export const isNeverParked = (unit: string): boolean => bootTargetPattern.test(unit) || loginUnitPattern.test(unit);
 
 /** False for targets, logins, and the units of systemd and muster. */
 export function isOfTheSite(unit: string): boolean {
@@ -61,82 +61,81 @@ export async function jobsBehindTheGate(systemd: Systemd): Promise<JobGraph> {
   if (gate?.job?.type !== 'start' || gate.activeState === 'deactivating') return graph;
 
   const jobIds = new Map([[gateUnit, gate.job.id]]);
-  const waitingFor = async (unit: string): Promise<string[]> => {
+  const addWaitingJobs = async (unit: string): Promise<string[]> => {
     const jobs = await systemd.jobsAfter(jobIds.get(unit) ?? 0);
     graph.set(unit, jobs);
     for (const job of jobs) jobIds.set(job.unit, job.id);
     return jobs.map(job => job.unit);
   };
 
-  await walk([gateUnit], level => Promise.all(level.map(waitingFor)));
+  await walk([gateUnit], level => Promise.all(level.map(addWaitingJobs)));
   return graph;
 }
 
 /** Returns the inactive units whose start jobs wait for muster-gate.service, in start order. */
 export async function unitsBehindTheGate(graph: JobGraph, services: Services, systemd: Systemd): Promise<QueuedUnit[]> {
-  const jobs = inStartOrder(graph, [gateUnit]).filter(({ type }) => type === 'start');
-  const factsOf = askOnce(systemd);
+  const jobs = listWaitingJobsInOrder(graph, [gateUnit]).filter(({ type }) => type === 'start');
+  const readUnit = askOnce(systemd);
   const later = behindTheCluster(services).filter(isOwn);
   const laterUnits = later.map(({ unit }) => unit);
-  const [queued, needing, wanting, pullingLater] = await Promise.all([
-    Promise.all(jobs.map(async job => ({ job, facts: await factsOf(job.unit) }))),
-    reach(clusterDaemons, factsOf, ({ requiredBy, boundBy }) => [...requiredBy, ...boundBy]),
-    reach(clusterDaemons, factsOf, startersOf),
-    reach(laterUnits, factsOf, startersOf),
+  const [queued, needingCluster, wantingCluster, wantingLaterService] = await Promise.all([
+    Promise.all(jobs.map(async job => ({ job, facts: await readUnit(job.unit) }))),
+    reach(clusterDaemons, readUnit, ({ requiredBy, boundBy }) => [...requiredBy, ...boundBy]),
+    reach(clusterDaemons, readUnit, startersOf),
+    reach(laterUnits, readUnit, startersOf),
   ]);
 
   const own = new Set(services.filter(isOwn).map(({ unit }) => unit));
   const inQueue = new Set(jobs.map(({ unit }) => unit));
-  const pulledIn = ({ wants, requires, bindsTo }: UnitFacts) =>
+  const listQueuedDependencies = ({ wants, requires, bindsTo }: UnitFacts) =>
     [...wants, ...requires, ...bindsTo].filter(unit => inQueue.has(unit));
   const ownDaemons = clusterDaemons.filter(unit => own.has(unit));
-  const withDaemons = await reach(ownDaemons, factsOf, pulledIn);
+  const pulledInByDaemons = await reach(ownDaemons, readUnit, listQueuedDependencies);
 
   // Some services of muster.yaml start only after pacemaker. Set `isLate` on each unit that pulls in such a service or
   // waits for one that does. muster then delays that unit too.
-  const withLater = [...pullingLater].filter(unit => inQueue.has(unit) && !clusterDaemons.includes(unit));
-  const late = new Set([...withLater, ...inStartOrder(graph, withLater).map(({ unit }) => unit)]);
+  const lateRoots = [...wantingLaterService].filter(unit => inQueue.has(unit) && !clusterDaemons.includes(unit));
+  const late = new Set([...lateRoots, ...listWaitingJobsInOrder(graph, lateRoots).map(({ unit }) => unit)]);
 
-  const roleOf = ({ name, requisite }: UnitFacts): Role => {
+  const classifyRole = ({ name, requisite }: UnitFacts): Role => {
     if (own.has(name)) return 'own';
-    if ([name, ...requisite].some(unit => needing.has(unit))) return 'needs';
-    return wanting.has(name) || pullingLater.has(name) ? 'wants' : 'follows';
+    if ([name, ...requisite].some(unit => needingCluster.has(unit))) return 'needs';
+    return wantingCluster.has(name) || wantingLaterService.has(name) ? 'wants' : 'follows';
   };
 
   // Leave the job of a unit with RefuseManualStart= alone unless another queued unit pulls it in. muster could not
   // request a cancelled job again.
-  const canReturn = (facts: UnitFacts) =>
+  const canBeRequestedAgain = (facts: UnitFacts) =>
     !facts.refuseManualStart || startersOf(facts).some(starter => inQueue.has(starter));
 
   return queued
-    .filter(({ facts }) => ['inactive', 'failed'].includes(facts.activeState) && canReturn(facts))
+    .filter(({ facts }) => ['inactive', 'failed'].includes(facts.activeState) && canBeRequestedAgain(facts))
     .map(({ job: { id, unit }, facts }) => ({
       unit,
       jobId: id,
-      role: roleOf(facts),
+      role: classifyRole(facts),
       isLate: !own.has(unit) && late.has(unit),
       wasEnabled: facts.unitFileState === 'enabled',
-      comesWithDaemon: withDaemons.has(unit) && !ownDaemons.includes(unit),
+      comesWithDaemon: pulledInByDaemons.has(unit) && !ownDaemons.includes(unit),
       isAtGate: graph.get(gateUnit)?.some(job => job.id === id) === true,
       boundBy: facts.boundBy.filter(other => !inQueue.has(other) && !isOfMuster(other)),
     }));
 }
 
-/** Returns the units of the site that wait for the gate only through a target of the boot or a login service. */
+/** Returns the units of the site that wait for the gate only through a boot target or a login service. */
 export async function unitsBeyondTheBoot(graph: JobGraph, systemd: Systemd): Promise<ParkedUnit[]> {
-  const before = new Set(inStartOrder(graph, [gateUnit]).map(({ unit }) => unit));
-  const jobs = inStartOrder(graph, [gateUnit], () => false).filter(
-    ({ unit }) => !before.has(unit) && isOfTheSite(unit),
-  );
+  const parkable = new Set(listWaitingJobsInOrder(graph, [gateUnit]).map(({ unit }) => unit));
+  const allJobs = listWaitingJobsInOrder(graph, [gateUnit], () => false);
+  const jobs = allJobs.filter(({ unit }) => !parkable.has(unit) && isOfTheSite(unit));
   const found = await Promise.all(jobs.filter(({ type }) => type === 'start').map(({ unit }) => systemd.unit(unit)));
   return found.map(({ name, unitFileState }) => {
     return { unit: name, role: 'beyond', isLate: false, wasEnabled: unitFileState === 'enabled', wasQueued: true };
   });
 }
 
-/** True if the job of `unit` waits for that of one of the units in `firsts`, directly or through other jobs. */
-export function waitsForAny(graph: JobGraph, unit: string, firsts: readonly string[]): boolean {
-  return inStartOrder(graph, firsts, () => false).some(job => job.unit === unit);
+/** True if the job of `unit` waits for that of one of the units in `roots`, directly or through other jobs. */
+export function waitsForAny(graph: JobGraph, unit: string, roots: readonly string[]): boolean {
+  return listWaitingJobsInOrder(graph, roots, () => false).some(job => job.unit === unit);
 }
 
 /** True if one of these jobs waits for a job that the gate does not block. */
@@ -146,7 +145,8 @@ export async function waitsOutside(
   systemd: Systemd,
 ): Promise<boolean> {
   const ahead = await Promise.all(jobs.map(({ id }) => systemd.jobsBefore(id)));
-  return ahead.flat().some(job => !graph.has(job.slice(0, job.lastIndexOf('/'))));
+  const unitsAhead = ahead.flat().map(job => job.slice(0, job.lastIndexOf('/')));
+  return unitsAhead.some(unit => !graph.has(unit));
 }
 
 /**
@@ -158,10 +158,10 @@ export function isOwn({ unit, evenIfHeld }: Services[number]): boolean {
 }
 
 /**
- * Returns the systemd jobs that wait, directly or not, for the units in `firsts`, sorted in start order. systemd allows
+ * Returns the systemd jobs that wait, directly or not, for the units in `roots`, sorted in start order. systemd allows
  * no cycle among jobs, so that order exists. The search does not enter a unit for which `endsAt` is true.
  */
-function inStartOrder(graph: JobGraph, firsts: readonly string[], endsAt = isNeverParked): ListedJob[] {
+function listWaitingJobsInOrder(graph: JobGraph, roots: readonly string[], endsAt = isNeverParked): ListedJob[] {
   const seen = new Set<string>();
   const lastFirst: ListedJob[] = [];
 
@@ -174,6 +174,6 @@ function inStartOrder(graph: JobGraph, firsts: readonly string[], endsAt = isNev
     }
   };
 
-  firsts.forEach(visit);
+  roots.forEach(visit);
   return lastFirst.reverse();
 }

@@ -1,7 +1,7 @@
 /**
- * A unit with BindsTo= but no After= on a waiting unit runs while the boot waits. Once that unit has lost its job,
- * systemd may stop it at any reload. So muster judges why it is down, and only then marks its line `watched`.
- * units/muster-fallback/stops.sh has the same rules.
+ * A bound unit has BindsTo= but no After= on a waiting unit, so it runs while the boot waits. Once the waiting unit has
+ * lost its job, systemd may stop the bound one at any reload. So muster first finds out why it is down, and only then
+ * marks its entry `watched`. units/muster-fallback/stops.sh has the same rules.
  */
 import type { Ports } from '../ports.ts';
 import { isUp, type Systemd, type UnitFacts } from '../systemd/systemd.ts';
@@ -14,18 +14,18 @@ import { gateUnit } from './units.ts';
 
 type BoundPorts = Pick<Ports, 'files' | 'systemd'>;
 
-interface Judgement {
-  /** The new lines of the bound units that have gone down. */
+interface BoundUnitStops {
+  /** The new entries of the bound units that have gone down. */
   readonly lines: ParkedUnit[];
-  /** Those of them whose stand-in has ended although nobody meant to stop them. */
+  /** Those of them whose stop marker has ended although nobody meant to stop them. */
   readonly takenAlong: string[];
 }
 
 export const mayBeBound = ({ role, isWatched }: ParkedUnit): boolean => role === 'needs' && !isWatched;
 
 /**
- * Returns new lines for the bound units that have gone down. Their stand-ins start again, unless the stop was theirs.
- * Call this before parking. `isOpening` says that the gate has had its job until just now.
+ * Returns new entries for the bound units that have gone down. Their stop markers start again, unless somebody has
+ * stopped the unit itself. Call this before parking. `isOpening` says that the gate has had its job until just now.
  */
 export async function parkBoundUnits(
   listed: readonly ParkedUnit[],
@@ -41,35 +41,37 @@ export async function judgeBoundUnits(
   listed: readonly ParkedUnit[],
   ports: BoundPorts,
   { isOpening = false } = {},
-): Promise<Judgement> {
-  const judgement: Judgement = { lines: [], takenAlong: [] };
-  if (!listed.some(mayBeBound)) return judgement;
+): Promise<BoundUnitStops> {
+  const stops: BoundUnitStops = { lines: [], takenAlong: [] };
+  if (!listed.some(mayBeBound)) return stops;
   const { systemd } = ports;
   const watched = await readWatched(listed, ports);
   const isParked = listed.some(({ role, wasQueued }) => role === 'own' && !wasQueued);
-  for (const line of listed.filter(mayBeBound).filter(({ unit }) => watched.includes(unit))) {
-    const facts = await systemd.unit(line.unit);
+  for (const entry of listed.filter(mayBeBound).filter(({ unit }) => watched.includes(unit))) {
+    const facts = await systemd.unit(entry.unit);
     if (isUpOrStarting(facts)) continue;
-    const [standIn, gate] = await systemd.list([standInOf(line.unit), gateUnit]);
-    if (standIn?.job !== undefined) continue;
+    const [marker, gate] = await systemd.list([standInOf(entry.unit), gateUnit]);
+    if (marker?.job !== undefined) continue;
 
-    judgement.lines.push({ ...line, isWatched: true, wasQueued: false });
-    const doesBootWait = !isParked && (isOpening || gate?.job !== undefined);
-    if (!isUp(standIn) && !(await hasOwnStop(facts, { watched, doesBootWait }, systemd)))
-      judgement.takenAlong.push(line.unit);
+    stops.lines.push({ ...entry, isWatched: true, wasQueued: false });
+    const areJobsQueued = !isParked && (isOpening || gate?.job !== undefined);
+    if (isUp(marker)) continue;
+    const isDeliberate = await wasStoppedDirectly(facts, { watched, areJobsQueued }, systemd);
+    if (!isDeliberate) stops.takenAlong.push(entry.unit);
   }
-  return judgement;
+  return stops;
 }
 
-async function hasOwnStop(
+/** True if somebody has stopped this unit itself, and not a unit that it depends on. */
+async function wasStoppedDirectly(
   facts: UnitFacts,
-  { watched, doesBootWait }: { readonly watched: readonly string[]; readonly doesBootWait: boolean },
+  { watched, areJobsQueued }: { readonly watched: readonly string[]; readonly areJobsQueued: boolean },
   systemd: Systemd,
 ): Promise<boolean> {
   if (await hasSecondStop(facts.name, systemd)) return true;
   const targets = await findSourceTargets(facts.name, watched, askOnce(systemd));
-  const hadItsJobs = doesBootWait && !(await isBoundToFailedJob(facts, targets, systemd));
-  if (!hadItsJobs && !(await hasStoppedBeforeBoundTarget(facts.name, systemd))) return false;
+  const wereJobsIntact = areJobsQueued && !(await isBoundToFailedJob(facts, targets, systemd));
+  if (!wereJobsIntact && !(await hasStoppedBeforeBoundTarget(facts.name, systemd))) return false;
   return !(await isOnlyPassedOn(facts.name, targets, systemd));
 }
 
@@ -83,7 +85,10 @@ async function isBoundToFailedJob(
   return (await findTargetsDownAt(0, targets, systemd)).length === 0;
 }
 
-/** That target exists only after the first seconds of a wait. */
+/**
+ * True if the unit stopped before its BindsTo= could stop it. The target that shows this exists only after the first
+ * seconds of a wait.
+ */
 async function hasStoppedBeforeBoundTarget(unit: string, systemd: Systemd): Promise<boolean> {
   const { activeExitAt } = await systemd.unit(standInOf(unit));
   if (activeExitAt === 0 || !isUnitName(boundTargetOf(unit))) return false;

@@ -34,14 +34,16 @@ export async function isClusterDisabled(
   { services }: { readonly services: Services },
   { files, systemd }: EnabledPorts,
 ): Promise<boolean> {
-  const last = lastOfTheCluster(services.map(({ unit }) => unit));
-  if (last === undefined) return false;
+  const lastDaemon = lastOfTheCluster(services.map(({ unit }) => unit));
+  if (lastDaemon === undefined) return false;
   // Do not follow the symlink in multi-user.target.wants, because systemd counts even a dangling one as enabling the
   // unit.
-  const entries = await Promise.all([files.entry(enabledMark), files.entry(bootLink(last))]).catch(logErrorAndUse([]));
-  const [mark, link] = entries;
-  if (mark === undefined || link !== undefined) return false;
-  return (await systemd.unit(last)).unitFileState === 'disabled';
+  const entries = await Promise.all([files.entry(enabledMark), files.entry(bootLink(lastDaemon))]).catch(
+    logErrorAndUse([]),
+  );
+  const [flag, link] = entries;
+  if (flag === undefined || link !== undefined) return false;
+  return (await systemd.unit(lastDaemon)).unitFileState === 'disabled';
 }
 
 export async function enabledButUnlisted(

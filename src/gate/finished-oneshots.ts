@@ -1,10 +1,10 @@
 /**
  * Keeps a late request for the cluster from running again the oneshots that the boot has finished. A second
- * `ip route add` would fail, and corosync with it. The job mode `ignore-requirements` is no cure, because it leaves out
- * sbd too, and other people's requests do not use it.
+ * `ip route add` would fail, and corosync with it. The job mode `ignore-requirements` does not help, because it leaves
+ * out sbd too, and other people's requests do not use it.
  *
- * Each such oneshot gets a condition that fails while a mark exists. muster-once.service makes the marks when the
- * cluster is requested, and muster-catch-up.service removes them. So anybody can still run the oneshot by itself.
+ * Each such oneshot gets a condition that fails while a flag file exists. muster-once.service creates the flags when
+ * the cluster is requested, and muster-catch-up.service removes them. So anybody can still run the oneshot by itself.
  */
 import { settleAll, within } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
@@ -20,18 +20,24 @@ type OneshotPorts = Pick<Ports, 'files' | 'systemd'>;
 /** The names of the oneshots, one in each line. muster-once.service runs only while this file exists. */
 const listPath = `${runFolder}/once`;
 
-/** muster-catch-up.service usually ends within seconds. If not, it keeps the marks for a job. */
-const catchUpTimeout: Milliseconds = 30_000;
-/** These want everything of the boot, but they are active before any late request. */
-const endOfBoot: readonly string[] = ['multi-user.target', 'graphical.target'];
+/** muster-catch-up.service usually ends within seconds. It takes longer only to keep the flags for a queued job. */
+const catchUpTimeoutMs: Milliseconds = 30_000;
+/** The search ends at these targets. They want all enabled units, but are active before any late request. */
+const finalBootTargets: readonly string[] = ['multi-user.target', 'graphical.target'];
 
-/** Prepares the oneshots that a request for the `waiting` units would pull in. A full /run only lets them run again. */
+/**
+ * Adds the condition to the oneshots that a request for the `waiting` units would pull in. If /run is full, they run
+ * again.
+ */
 export async function spareFinishedOneshots(waiting: readonly string[], ports: OneshotPorts): Promise<void> {
-  const oneshots = await oneshotsPulledIn(waiting, ports);
-  if (oneshots.length > 0) await addConditions(oneshots, ports);
+  const oneshots = await findOneshotsPulledIn(waiting, ports);
+  if (oneshots.length > 0) await addSkipConditions(oneshots, ports);
 }
 
-/** Makes the marks for a request of muster. Only a request for a daemon that is down would do that by itself. */
+/**
+ * Creates the flags around muster's own `request`, because only a request for a daemon that is down creates them by
+ * itself.
+ */
 export async function whileOneshotsAreSkipped(
   units: readonly string[],
   request: () => Promise<void>,
@@ -39,12 +45,13 @@ export async function whileOneshotsAreSkipped(
   signal: AbortSignal,
 ): Promise<void> {
   const { systemd, clock } = ports;
-  const oneshots = await oneshotsPulledIn(units, ports);
+  const oneshots = await findOneshotsPulledIn(units, ports);
   if (oneshots.length === 0) return request();
 
-  // A running job of that unit would remove the new marks.
-  await within((await systemd.follow(catchUpUnit)).ended, catchUpTimeout, clock, signal);
-  await addConditions(oneshots, ports);
+  // A running job of muster-catch-up.service would remove the new flags.
+  const catchUpJob = await systemd.follow(catchUpUnit);
+  await within(catchUpJob.ended, catchUpTimeoutMs, clock, signal);
+  await addSkipConditions(oneshots, ports);
   await systemd.startAlone(onceUnit);
   try {
     await request();
@@ -53,12 +60,15 @@ export async function whileOneshotsAreSkipped(
   }
 }
 
-async function addConditions(oneshots: readonly UnitFacts[], ports: OneshotPorts): Promise<void> {
+async function addSkipConditions(oneshots: readonly UnitFacts[], ports: OneshotPorts): Promise<void> {
   const { files, systemd } = ports;
-  const marks = await pathInThisBoot('finished', ports);
-  const text = `# Written by muster for this boot.\n[Unit]\nAfter=${onceUnit}\nConditionPathExists=!${marks}/%n\n`;
-  const unprepared = oneshots.filter(({ conditions }) => !conditions.some(one => one.parameter.startsWith(marks)));
-  const earlier = (await files.read(listPath).catch(logError))?.match(/.+/g) ?? [];
+  const flagFolder = await pathInThisBoot('finished', ports);
+  const text = `# Written by muster for this boot.\n[Unit]\nAfter=${onceUnit}\nConditionPathExists=!${flagFolder}/%n\n`;
+  const hasCondition = ({ conditions }: UnitFacts) =>
+    conditions.some(({ parameter }) => parameter.startsWith(flagFolder));
+  const unprepared = oneshots.filter(oneshot => !hasCondition(oneshot));
+  const savedList = await files.read(listPath).catch(logError);
+  const earlier = savedList?.match(/.+/g) ?? [];
   const names = new Set([...earlier, ...oneshots.map(({ id }) => id)]);
 
   await settleAll([
@@ -69,25 +79,27 @@ async function addConditions(oneshots: readonly UnitFacts[], ports: OneshotPorts
   if (unprepared.length > 0) await systemd.reload().catch(logError);
 }
 
-async function oneshotsPulledIn(waiting: readonly string[], ports: OneshotPorts): Promise<UnitFacts[]> {
+async function findOneshotsPulledIn(waiting: readonly string[], ports: OneshotPorts): Promise<UnitFacts[]> {
   const { systemd } = ports;
-  const factsOf = askOnce(systemd);
-  // systemd starts nothing for a unit that is active already.
-  const pulledIn = (facts: UnitFacts) =>
-    isUp(facts) || endOfBoot.includes(facts.name)
-      ? []
-      : [...facts.wants, ...facts.requires, ...facts.bindsTo].filter(unit => !isOfMuster(unit));
-  const pulling = await Promise.all([...(await reach(waiting, factsOf, pulledIn))].map(factsOf));
+  const readUnit = askOnce(systemd);
+  const reachable = await reach(waiting, readUnit, listPulledIn);
+  const pulling = await Promise.all([...reachable].map(readUnit));
   // muster would take a skipped start of one of its own services for a failure.
   const own = (await readParked(ports)).filter(({ role }) => role === 'own').map(({ unit }) => unit);
-  const reached = [...new Set(pulling.flatMap(pulledIn))].filter(unit => !own.includes(unit));
+  const reached = [...new Set(pulling.flatMap(listPulledIn))].filter(unit => !own.includes(unit));
 
   const oneshots: UnitFacts[] = [];
-  for (const facts of await Promise.all(reached.map(factsOf))) {
-    const isOfThisBoot = facts.inactiveExitAt > 0 || facts.job !== undefined;
-    if (isUp(facts) || !isOfThisBoot) continue;
+  for (const facts of await Promise.all(reached.map(readUnit))) {
+    const hasRunOrIsQueued = facts.inactiveExitAt > 0 || facts.job !== undefined;
+    if (isUp(facts) || !hasRunOrIsQueued) continue;
     const { service } = await systemd.details(facts.name);
     if (service?.type === 'oneshot' && !service.remainAfterExit) oneshots.push(facts);
   }
   return oneshots;
+}
+
+function listPulledIn(facts: UnitFacts): string[] {
+  // systemd starts nothing for a unit that is active already.
+  if (isUp(facts) || finalBootTargets.includes(facts.name)) return [];
+  return [...facts.wants, ...facts.requires, ...facts.bindsTo].filter(unit => !isOfMuster(unit));
 }

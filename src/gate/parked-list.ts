@@ -13,7 +13,7 @@ const roles = ['own', 'needs', 'wants', 'follows', 'beyond'] as const;
 /**
  * How a unit relates to the cluster. `own` is a service that muster itself starts, and `needs` cannot run without a
  * cluster daemon. `wants` would pull in a daemon or a later service, and `follows` is only ordered after them. `beyond`
- * comes after a target of the boot, such as multi-user.target, so muster never takes its job.
+ * comes after a boot target, such as multi-user.target, so muster never takes its job.
  */
 export type Role = (typeof roles)[number];
 
@@ -27,7 +27,7 @@ export interface ParkedUnit {
   readonly isLate: boolean;
   /** True if the unit was enabled when muster listed it. If it is disabled later, somebody wants it to stay down. */
   readonly wasEnabled?: boolean;
-  /** True if a target stands in for the unit, so that a stop of it shows (stand-ins.ts). */
+  /** True if the unit has a stop marker, so that a stop of it leaves a trace. */
   readonly isWatched?: boolean;
   /** True if the unit's job was left to systemd, so the unit may have run. Otherwise it is parked. */
   readonly wasQueued?: boolean;
@@ -42,7 +42,7 @@ interface ListPorts {
  * This file exists while units wait whose start jobs muster has removed. muster-unpark.service, which starts those
  * units, runs only if the file exists, so it delays no other start of the cluster.
  */
-const unparkMark = `${runFolder}/unpark`;
+const unparkFlagPath = `${runFolder}/unpark`;
 
 /** No process of muster outlives a soft-reboot, so each connection asks for the id once. */
 const bootIds = new WeakMap<ListPorts['systemd'], string>();
@@ -72,37 +72,34 @@ export function readWaited(ports: ListPorts): Promise<ParkedUnit[]> {
 }
 
 export async function addToWaited(units: readonly ParkedUnit[], ports: ListPorts): Promise<void> {
-  const text = mergeLists(units, await readWaited(ports))
-    .map(lineOf)
-    .join('');
+  const merged = mergeLists(units, await readWaited(ports));
+  const text = merged.map(formatEntry).join('');
   await ports.files.write(await pathInThisBoot('waited', ports), text).catch(logError);
 }
 
 async function readList(name: string, ports: ListPorts): Promise<ParkedUnit[]> {
   const text = await ports.files.read(await pathInThisBoot(name, ports)).catch(logError);
-  return (text ?? '').split('\n').flatMap(line => {
-    const [unit = '', word, ...flags] = line.split(' ');
-    const role = roles.find(known => known === word);
-    if (role === undefined) return [];
-    const has = (flag: string) => flags.includes(flag);
-    return [
-      {
-        unit,
-        role,
-        isLate: has('late'),
-        wasEnabled: has('enabled'),
-        isWatched: has('watched'),
-        wasQueued: has('queued'),
-      },
-    ];
-  });
+  return (text ?? '').split('\n').flatMap(line => parseEntry(line) ?? []);
 }
 
-function lineOf({ unit, role, isLate, wasEnabled, isWatched, wasQueued }: ParkedUnit): string {
-  const flags = Object.entries({ late: isLate, enabled: wasEnabled, watched: isWatched, queued: wasQueued }).filter(
-    ([, isSet]) => isSet,
-  );
-  return `${[unit, role, ...flags.map(([word]) => word)].join(' ')}\n`;
+function parseEntry(line: string): ParkedUnit | undefined {
+  const [unit = '', roleName, ...flags] = line.split(' ');
+  const role = roles.find(known => known === roleName);
+  if (role === undefined) return undefined;
+  return {
+    unit,
+    role,
+    isLate: flags.includes('late'),
+    wasEnabled: flags.includes('enabled'),
+    isWatched: flags.includes('watched'),
+    wasQueued: flags.includes('queued'),
+  };
+}
+
+function formatEntry({ unit, role, isLate, wasEnabled, isWatched, wasQueued }: ParkedUnit): string {
+  const flags = Object.entries({ late: isLate, enabled: wasEnabled, watched: isWatched, queued: wasQueued });
+  const setFlags = flags.filter(([, isSet]) => isSet).map(([flag]) => flag);
+  return `${[unit, role, ...setFlags].join(' ')}\n`;
 }
 
 /**
@@ -111,16 +108,17 @@ function lineOf({ unit, role, isLate, wasEnabled, isWatched, wasQueued }: Parked
  */
 export async function writeList(units: readonly ParkedUnit[], ports: ListPorts): Promise<void> {
   const path = await pathInThisBoot('parked', ports);
-  const writing = units.length > 0 ? ports.files.write(path, units.map(lineOf).join('')) : ports.files.remove(path);
-  await writing.catch(logError);
+  if (units.length === 0) await ports.files.remove(path).catch(logError);
+  else await ports.files.write(path, units.map(formatEntry).join('')).catch(logError);
 }
 
 /** Saves the list, and has muster-unpark.service request its units at the next start of the cluster. */
 export async function writeParked(units: readonly ParkedUnit[], ports: ListPorts): Promise<void> {
   const { files } = ports;
   await writeList(units, ports);
-  const hasOthers = units.some(({ unit, role }) => role !== 'own' || !clusterDaemons.includes(unit));
-  await (hasOthers ? files.write(unparkMark, '') : files.remove(unparkMark)).catch(logError);
+  const hasOnlyDaemons = units.every(({ unit, role }) => role === 'own' && clusterDaemons.includes(unit));
+  if (hasOnlyDaemons) await files.remove(unparkFlagPath).catch(logError);
+  else await files.write(unparkFlagPath, '').catch(logError);
 }
 
 /** Returns the units of `first`, and then those of `second` that `first` lacks. */
@@ -129,7 +127,7 @@ export function mergeLists(first: readonly ParkedUnit[], second: readonly Parked
   return [...first, ...second.filter(({ unit }) => !known.has(unit))];
 }
 
-/** Returns the list in its order, with the `changed` lines in the place of the old ones. */
+/** Returns the list in its order, with the `changed` entries in the place of the old ones. */
 export function replaceLines(list: readonly ParkedUnit[], changed: readonly ParkedUnit[]): ParkedUnit[] {
-  return list.map(line => changed.find(({ unit }) => unit === line.unit) ?? line);
+  return list.map(entry => changed.find(({ unit }) => unit === entry.unit) ?? entry);
 }

@@ -19,34 +19,53 @@ type ParkingPorts = Pick<Ports, 'files' | 'systemd'>;
 export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): Promise<ParkedUnit[]> {
   if (units.length === 0) return [];
   const { systemd } = ports;
-  // A new start of its stand-in would undo a stop that has come since muster read the jobs.
   const known = await readParked(ports);
   const states = await systemd.list(units.flatMap(({ unit }) => [unit, standInOf(unit)]));
-  const hasStandIn = (unit: string): boolean => states.some(state => state.name === standInOf(unit) && isUp(state));
+  const hasActiveMarker = (unit: string): boolean =>
+    states.some(state => state.name === standInOf(unit) && isUp(state));
   const hasLostJob = (unit: string): boolean => states.some(state => state.name === unit && !startIsQueued(state));
-  const watching = units
-    .filter(({ comesWithDaemon }) => !comesWithDaemon)
-    .map(async (queued): Promise<ParkedUnit> => {
-      const line = known.find(({ unit }) => unit === queued.unit);
-      if (line?.isWatched && hasLostJob(line.unit)) return line;
-      if (line?.isWatched && hasStandIn(line.unit)) return { ...queued, isWatched: true };
-      return { ...queued, isWatched: queued.role !== 'own' && (await startStandIn(queued.unit, systemd)) };
-    });
-  const listed = [...(await Promise.all(watching)), ...(await boundUnits(units, ports))];
+  const withMarker = async (queued: QueuedUnit): Promise<ParkedUnit> => {
+    // Starting a marker again would erase a stop that has come since muster read the jobs.
+    const entry = known.find(({ unit }) => unit === queued.unit);
+    if (entry?.isWatched && hasLostJob(entry.unit)) return entry;
+    if (entry?.isWatched && hasActiveMarker(entry.unit)) return { ...queued, isWatched: true };
+    if (queued.role === 'own') return { ...queued, isWatched: false };
+    return { ...queued, isWatched: await startStandIn(queued.unit, systemd) };
+  };
+  const marked = await Promise.all(units.filter(({ comesWithDaemon }) => !comesWithDaemon).map(withMarker));
+  const bound = await boundUnits(units, ports);
+  const listed = [...marked, ...bound];
 
   // Record the units on disk before removing their jobs, so that they can still be requested if muster is killed in
   // between.
   const earlier = (await readParked(ports)).filter(old => !units.some(({ unit }) => unit === old.unit));
-  const ended = await parkBoundUnits(known, ports);
-  await writeParked(replaceLines(mergeLists(listed, earlier), ended), ports);
+  const stoppedBound = await parkBoundUnits(known, ports);
+  await writeParked(replaceLines(mergeLists(listed, earlier), stoppedBound), ports);
 
-  // Remove the jobs in reverse start order, because systemd runs a job as soon as the job that it waits for is gone.
+  await removeStartJobs(units, ports);
+  await waitForStopJobs(units, ports);
+
+  // If somebody has stopped the cluster meanwhile, that has stopped the markers too, but was not meant for their units.
+  const isClusterStopped = !(await systemd.list([waitingTarget])).every(isUp);
+  if (isClusterStopped) {
+    const affected = listed.filter(({ unit, isWatched }) => isWatched && !hasLostJob(unit));
+    await Promise.all(affected.map(({ unit }) => startStandIn(unit, systemd)));
+  }
+  return listed;
+}
+
+/** Works in reverse start order, because systemd runs a job as soon as the job that it waits for is gone. */
+async function removeStartJobs(units: readonly QueuedUnit[], { systemd }: ParkingPorts): Promise<void> {
   const cancelLast: number[] = [];
 
   for (const { unit, jobId, isAtGate } of units.toReversed()) {
-    // A stop of the cluster in this moment lets the job of such a unit run, and parking must not stop a running unit.
-    if (!isAtGate && !(await systemd.list([unit])).every(isInactive)) continue;
-    if ((await systemd.stopAlone(unit)) === undefined) continue;
+    if (!isAtGate) {
+      // A stop of the cluster may just have let this job run, and parking must not stop a running unit.
+      const states = await systemd.list([unit]);
+      if (!states.every(isInactive)) continue;
+    }
+    const refusal = await systemd.stopAlone(unit);
+    if (refusal === undefined) continue;
     // This unit refuses a stop, as sbd does, so cancel its job instead. Cancelling fails the jobs of units that require
     // it, so those have to be removed first.
     if (isAtGate) cancelLast.push(jobId);
@@ -54,15 +73,6 @@ export async function park(units: readonly QueuedUnit[], ports: ParkingPorts): P
   }
 
   for (const jobId of cancelLast) await systemd.cancel(jobId);
-  await stopsEnded(units, ports);
-  // A stop of the cluster in this moment has reached the stand-ins through the jobs, but it was not meant for the units.
-  if (!(await systemd.list([waitingTarget])).every(isUp))
-    await Promise.all(
-      listed
-        .filter(({ unit, isWatched }) => isWatched && !hasLostJob(unit))
-        .map(({ unit }) => startStandIn(unit, systemd)),
-    );
-  return listed;
 }
 
 /** Returns the running or starting units that systemd stops when these units lose their jobs. */
@@ -79,7 +89,7 @@ export async function boundUnits(units: readonly QueuedUnit[], { systemd }: Park
  * Waits until systemd has run the stop jobs of these units, because it may refuse to start a unit whose stop is still
  * queued. Even stopping an inactive unit queues a job.
  */
-async function stopsEnded(units: readonly QueuedUnit[], { systemd }: ParkingPorts): Promise<void> {
+async function waitForStopJobs(units: readonly QueuedUnit[], { systemd }: ParkingPorts): Promise<void> {
   const states = await systemd.list(units.map(({ unit }) => unit));
   const stopping = states.filter(({ job, activeState }) => job?.type === 'stop' && activeState !== 'deactivating');
   for (const { name } of stopping) {
@@ -95,7 +105,7 @@ async function stopsEnded(units: readonly QueuedUnit[], { systemd }: ParkingPort
  * function returns its promise.
  */
 export async function openGate({ systemd }: ParkingPorts): Promise<void> {
-  // If the gate ended while the target is active, it would park the jobs.
+  // Stop muster-boot.target first, because the gate parks the jobs if it ends while that target is active.
   await Promise.all([systemd.stopAlone(bootTarget), systemd.stopAlone(gateUnit)]);
 }
 
@@ -120,10 +130,8 @@ export async function keepClusterDown(
   if (graph.size === 0) return;
   const queued = await unitsBehindTheGate(graph, services, ports.systemd);
   const roles = isBrief ? ['own', 'needs', 'wants'] : ['own', 'needs'];
-  await park(
-    queued.filter(({ role, comesWithDaemon }) => comesWithDaemon || roles.includes(role)),
-    ports,
-  );
+  const toPark = queued.filter(({ role, comesWithDaemon }) => comesWithDaemon || roles.includes(role));
+  await park(toPark, ports);
   await openGate(ports);
 }
 
@@ -133,8 +141,8 @@ export async function keepClusterDown(
  */
 export async function leaveQueue({ systemd }: ParkingPorts, { unlessAwaited = false } = {}): Promise<void> {
   if ((await systemd.systemState()) !== 'starting') return;
-  const [own] = await systemd.list([bootUnit]);
-  if (own?.job?.type !== 'start') return;
-  if (unlessAwaited && (await systemd.jobsAfter(own.job.id)).length > 0) return;
-  await systemd.cancel(own.job.id);
+  const [muster] = await systemd.list([bootUnit]);
+  if (muster?.job?.type !== 'start') return;
+  if (unlessAwaited && (await systemd.jobsAfter(muster.job.id)).length > 0) return;
+  await systemd.cancel(muster.job.id);
 }

@@ -14,7 +14,7 @@ import { runFolder } from './units.ts';
  */
 export const loginMessagePath = '/run/motd.d/muster';
 const entryPath = `${runFolder}/journal-entry`;
-const timeout: Milliseconds = 3000;
+const loggerTimeoutMs: Milliseconds = 3000;
 
 export const waitsFact = 'muster waits for its prerequisites before it starts the cluster on this node';
 
@@ -28,24 +28,31 @@ export async function pointToMuster(fact: string, units: readonly string[], port
   // crmsh and Ansible send no stop to an inactive unit, so their stop does not end a wait.
   const toEnd = fact === waitsFact ? 'To keep the cluster down: muster down\n' : '';
   const message = `${fact}.\nTo see why: muster status\n${toEnd}`;
-  // An earlier attempt of this boot may have said the same.
+  // An earlier invocation in this boot may have written the same message.
   if ((await ports.files.read(loginMessagePath).catch(logError)) === message) return;
   await ports.files.write(loginMessagePath, message, 0o644).catch(logError);
 
   const daemons = [corosync, pacemaker, pacemakerRemote].filter(daemon => units.includes(daemon));
   // The command comes first, because `systemctl status` cuts a line at the width of the terminal.
-  if (daemons.length > 0) await logAbout(daemons, `see: muster status (${fact})`, ports).catch(logError);
+  if (daemons.length > 0) await logForUnits(daemons, `see: muster status (${fact})`, ports).catch(logError);
 }
 
 /**
  * Logs one message with a field OBJECT_SYSTEMD_UNIT for each unit. `systemctl status UNIT` shows such messages if root
  * has logged them.
  */
-async function logAbout(units: readonly string[], message: string, { files, commands }: PointerPorts): Promise<void> {
-  const about = units.map(unit => `OBJECT_SYSTEMD_UNIT=${unit}`);
-  const fields = [`MESSAGE=${message}`, 'PRIORITY=5', 'SYSLOG_IDENTIFIER=muster', ...about];
+async function logForUnits(
+  units: readonly string[],
+  message: string,
+  { files, commands }: PointerPorts,
+): Promise<void> {
+  const unitFields = units.map(unit => `OBJECT_SYSTEMD_UNIT=${unit}`);
+  const fields = [`MESSAGE=${message}`, 'PRIORITY=5', 'SYSLOG_IDENTIFIER=muster', ...unitFields];
   await files.write(entryPath, `${fields.join('\n')}\n`);
-  await commands.run(['logger', `--journald=${entryPath}`], { timeout, signal: new AbortController().signal });
+  await commands.run(['logger', `--journald=${entryPath}`], {
+    timeout: loggerTimeoutMs,
+    signal: new AbortController().signal,
+  });
   await files.remove(entryPath);
 }
 

@@ -18,8 +18,9 @@ export async function isRequestOfPrerequisite(
 ): Promise<boolean> {
   const requesters = await findRequesters(files);
   if (requesters.length === 0) return false;
-  // Such a service has work of its own, and the file may name only its port or its mount.
-  if ((await systemd.list(requesters)).some(({ subState }) => subState === 'start-post')) return true;
+  // A service in its ExecStartPost= may be a prerequisite although the file names only its port or its mount.
+  const states = await systemd.list(requesters);
+  if (states.some(({ subState }) => subState === 'start-post')) return true;
 
   const ids = (await systemd.list([...awaited])).map(({ id }) => id);
   const needed = await reach(ids, askOnce(systemd), unit => (isUp(unit) ? [] : [...unit.requires, ...unit.bindsTo]));
@@ -28,22 +29,24 @@ export async function isRequestOfPrerequisite(
 
 /** Returns the units with a process that starts the cluster. systemd does not say who waits for a job. */
 async function findRequesters(files: Files): Promise<string[]> {
-  const pids = ((await files.list('/proc').catch(logError)) ?? []).filter(name => /^\d+$/.test(name));
+  const names = (await files.list('/proc').catch(logError)) ?? [];
+  const pids = names.filter(name => /^\d+$/.test(name));
   // A process may end while muster reads its files.
   const results = await settleAll(
-    pids.map(async pid => ((await startsCluster(pid, files)) ? unitOfProcess(pid, files) : undefined)),
+    pids.map(async pid => ((await isStartingCluster(pid, files)) ? unitOfProcess(pid, files) : undefined)),
   );
   return results.filter(unit => unit !== undefined);
 }
 
-/** crm and service run systemctl. pcs may leave that to pcsd. */
-async function startsCluster(pid: string, files: Files): Promise<boolean> {
+/** Only systemctl and pcs matter. `crm` and `service` run systemctl, but pcs may leave the start to pcsd. */
+async function isStartingCluster(pid: string, files: Files): Promise<boolean> {
   // The name comes first, because reading the arguments of a process can block while it hangs on a disk.
   const program = (await files.read(`/proc/${pid}/comm`))?.trim();
   if (program !== 'systemctl' && program !== 'pcs') return false;
 
-  const words = ((await files.read(`/proc/${pid}/cmdline`)) ?? '').split('\0');
-  if (program === 'pcs') return words.includes('cluster') && words.includes('start');
-  const starts = words.some(word => /^(start|restart|reload-or-restart|--now)$/.test(word));
-  return starts && words.some(word => clusterDaemons.includes(completeUnitName(word)));
+  const commandLine = (await files.read(`/proc/${pid}/cmdline`)) ?? '';
+  const argv = commandLine.split('\0');
+  if (program === 'pcs') return argv.includes('cluster') && argv.includes('start');
+  const hasStartVerb = argv.some(argument => /^(start|restart|reload-or-restart|--now)$/.test(argument));
+  return hasStartVerb && argv.some(argument => clusterDaemons.includes(completeUnitName(argument)));
 }

@@ -9,16 +9,16 @@ import { runFolder } from './units.ts';
 export { lifePath, signLine, type Sign } from './heartbeat-file.ts';
 
 /** Writes a status word to the heartbeat file that muster-fallback.service watches. It never waits and never throws. */
-export type GiveSign = (sign: Sign) => void;
+type HeartbeatWriter = (status: Sign) => void;
 
 /**
  * The delay before the first heartbeat. Without it, a muster that crashes soon after each start would look alive to
  * muster-fallback.service.
  */
-const firstAfter: Milliseconds = 3000;
-const every: Milliseconds = 5000;
+const firstDelayMs: Milliseconds = 3000;
+const intervalMs: Milliseconds = 5000;
 /** One step of the gate may take this long, because it may park hundreds of units on a busy machine. */
-const gatePatience: Milliseconds = 60_000;
+const gateStepTimeoutMs: Milliseconds = 60_000;
 
 /** Resolves once the gate's loop has finished the steps that it has begun. */
 export type GateProbe = () => Promise<unknown>;
@@ -28,16 +28,16 @@ export type GateProbe = () => Promise<unknown>;
  * `alive` while muster's own files or the gate's loop are stuck. Resolves when `signal` aborts.
  */
 export async function giveSignsOfLife(
-  give: GiveSign,
+  write: HeartbeatWriter,
   { clock, files, systemd }: Ports,
   signal: AbortSignal,
   probeGate: GateProbe = () => Promise.resolve(),
 ): Promise<void> {
-  const ask = (): Promise<Sign> => systemd.systemState().then(() => 'alive', logErrorAndUse<Sign>('unable'));
+  const probeSystemd = (): Promise<Sign> => systemd.systemState().then(() => 'alive', logErrorAndUse<Sign>('unable'));
 
   let probedAt: Milliseconds | undefined;
-  const isGateStuck = (): boolean => {
-    if (probedAt !== undefined) return clock.now() - probedAt > gatePatience;
+  const pollGateForStall = (): boolean => {
+    if (probedAt !== undefined) return clock.now() - probedAt > gateStepTimeoutMs;
     probedAt = clock.now();
     void probeGate()
       .catch(logError)
@@ -45,24 +45,25 @@ export async function giveSignsOfLife(
     return false;
   };
 
-  const giveUnlessStuck = async (sign: Sign): Promise<void> => {
-    // This call has no time limit, so a busy machine only delays the sign. Even an error proves that file calls return.
+  const writeUnlessStuck = async (status: Sign): Promise<void> => {
+    // This call has no time limit, so a busy machine only delays the heartbeat. Even an error proves that file calls
+    // return.
     await untilAborted(files.type(runFolder).catch(logError), signal);
     signal.throwIfAborted();
-    if (sign !== 'alive' || !isGateStuck()) give(sign);
+    if (status !== 'alive' || !pollGateForStall()) write(status);
   };
 
   try {
-    const first = ask();
-    await clock.sleep(firstAfter, signal);
+    const firstProbe = probeSystemd();
+    await clock.sleep(firstDelayMs, signal);
     // If systemd has not answered muster's first query by now, write `unable` (muster cannot reach systemd) to the
     // heartbeat file. Later queries get more time, so that D-Bus can restart.
-    const answer = await within(first, 1, clock, signal);
-    await giveUnlessStuck(answer === timedOut ? 'unable' : answer);
+    const answer = await within(firstProbe, 1, clock, signal);
+    await writeUnlessStuck(answer === timedOut ? 'unable' : answer);
 
     for (;;) {
-      await clock.sleep(every, signal);
-      await giveUnlessStuck(await ask());
+      await clock.sleep(intervalMs, signal);
+      await writeUnlessStuck(await probeSystemd());
     }
   } catch (error) {
     if (!signal.aborted) throw error;

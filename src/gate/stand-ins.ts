@@ -1,6 +1,7 @@
 /**
- * A stop of an inactive unit leaves no trace. So each waiting unit and each of its dependencies has a target that stands
- * in for it. systemd stops that target along with the unit (PartOf=), also while muster does not run.
+ * A stop of an inactive unit leaves no trace. So each waiting unit and each of its dependencies gets a stop marker,
+ * which is an active target with PartOf= on the unit. systemd stops the marker along with the unit, even while muster
+ * does not run. A unit with a marker is called watched.
  */
 import { clusterDaemons } from '../cluster/units.ts';
 import { settleAll } from '../lib/async.ts';
@@ -13,61 +14,72 @@ import { isNeverParked } from './behind-the-gate.ts';
 import { pathInThisBoot, type ParkedUnit } from './parked-list.ts';
 import { isOfMuster, standInPrefix, waitingTarget } from './units.ts';
 
-type StandInPorts = Pick<Ports, 'files' | 'systemd'>;
+type MarkerPorts = Pick<Ports, 'files' | 'systemd'>;
 
 export const standInOf = (unit: string): string => `${standInPrefix}${unit}.target`;
 
-/** systemd starts this target as the stand-in ends, so the unit's next stop shows too. */
+/** systemd starts this second marker when the first one stops, so the unit's next stop is recorded too. */
 export const secondStandInOf = (unit: string): string => standInOf(standInOf(unit));
 
 /** This target has the BindsTo= of a running unit, so it ends whenever systemd stops that unit for a lost job. */
 export const boundTargetOf = (unit: string): string => standInOf(`bound-like-${unit}`);
 
 /** The first version of systemd with OnSuccess=. An older one would warn of that line at each reload. */
-const onSuccessSince = 249;
+const minVersionForOnSuccess = 249;
 
-/** Each attempt of muster starts muster-waiting.target again. Its stand-in keeps the time of the first stop. */
+/** Each invocation of muster starts muster-waiting.target again. Its stop marker keeps the time of the first stop. */
 export const firstStopTarget = standInOf(waitingTarget);
 
-/** Returns false if the unit gets none, as with a very long name. */
+/** Returns false if the unit cannot have a stop marker, for example because its name is too long. */
 export async function startStandIn(unit: string, systemd: Systemd): Promise<boolean> {
-  return isUnitName(standInOf(unit)) && (await systemd.startAtOnce(standInOf(unit))) === undefined;
+  if (!isUnitName(standInOf(unit))) return false;
+  const refusal = await systemd.startAtOnce(standInOf(unit));
+  return refusal === undefined;
 }
 
-/** Returns those of the units whose stand-in a stop has ended. */
+/** Returns those of the units whose stop marker has recorded a stop. */
 export async function withEndedStandIn(units: readonly string[], systemd: Systemd): Promise<string[]> {
   if (units.length === 0) return [];
-  const standIns = await systemd.list(units.map(standInOf));
-  const ended = standIns.map(standIn => standIn.loadState === 'loaded' && !isUp(standIn) && !startIsQueued(standIn));
-  return units.filter((_, place) => ended[place]);
+  const markers = await systemd.list(units.map(standInOf));
+  const areStopped = markers.map(marker => marker.loadState === 'loaded' && !isUp(marker) && !startIsQueued(marker));
+  return units.filter((_, index) => areStopped[index]);
 }
 
-/** Returns all units with a stand-in. Earlier versions and the fallback note theirs only in the list. */
-export async function readWatched(listed: readonly ParkedUnit[], ports: StandInPorts): Promise<string[]> {
+/**
+ * Reads the file `watched` and the list, because earlier versions and the fallback record their markers only in the
+ * list.
+ */
+export async function readWatched(listed: readonly ParkedUnit[], ports: MarkerPorts): Promise<string[]> {
   const text = await ports.files.read(await pathInThisBoot('watched', ports)).catch(logError);
-  const noted = (text ?? '').split('\n').filter(isUnitName);
-  return [...new Set([...noted, ...listed.filter(({ isWatched }) => isWatched).map(({ unit }) => unit)])];
+  const recorded = (text ?? '').split('\n').filter(isUnitName);
+  const flagged = listed.filter(({ isWatched }) => isWatched).map(({ unit }) => unit);
+  return [...new Set([...recorded, ...flagged])];
 }
 
-/** Gives the waiting units and their dependencies a stand-in, unless they are `watched`. Returns all that have one. */
+/**
+ * Gives the waiting units and their dependencies a stop marker, unless they are `watched`. Returns all that have one.
+ */
 export async function watchUnits(
   waiting: readonly string[],
   watched: readonly string[],
-  ports: StandInPorts,
+  ports: MarkerPorts,
 ): Promise<string[]> {
-  const start = async (units: readonly string[]): Promise<string[]> => {
+  const startMarkers = async (units: readonly string[]): Promise<string[]> => {
     const unwatched = units.filter(unit => !watched.includes(unit));
     const hasStarted = await Promise.all(unwatched.map(unit => startStandIn(unit, ports.systemd)));
-    return unwatched.filter((_, place) => hasStarted[place]);
+    return unwatched.filter((_, index) => hasStarted[index]);
   };
-  const added = [...(await start(waiting)), ...(await start(await findDependencies(waiting, ports.systemd)))];
+  const addedWaiting = await startMarkers(waiting);
+  const dependencies = await findDependencies(waiting, ports.systemd);
+  const addedDependencies = await startMarkers(dependencies);
+  const added = [...addedWaiting, ...addedDependencies];
   const all = [...watched, ...added];
   if (added.length > 0)
     await ports.files.write(await pathInThisBoot('watched', ports), `${all.join('\n')}\n`).catch(logError);
   return all;
 }
 
-export async function endStandIns(listed: readonly ParkedUnit[], ports: StandInPorts): Promise<void> {
+export async function endStandIns(listed: readonly ParkedUnit[], ports: MarkerPorts): Promise<void> {
   const watched = await readWatched(listed, ports);
   if (watched.length === 0) return;
   await ports.files.remove(await pathInThisBoot('watched', ports)).catch(logError);
@@ -75,68 +87,82 @@ export async function endStandIns(listed: readonly ParkedUnit[], ports: StandInP
 }
 
 /**
- * Writes drop-ins that take effect at the next reload. A unit wants its stand-in, so a start undoes a stop. A stand-in
- * stops after those that can pass a stop on to it, so its time tells such a stop from an earlier one (stops.ts).
+ * Writes drop-ins that take effect at the next reload. A unit wants its marker, so a start undoes a stop. A marker
+ * stops after the markers of the units that can propagate a stop to it. Their times then show whether the stop was
+ * propagated (stopped-units.ts).
  */
 export async function linkStandIns(
   watched: readonly string[],
   bound: readonly string[],
-  { files, systemd }: StandInPorts,
+  { files, systemd }: MarkerPorts,
 ): Promise<void> {
   if (watched.length === 0) return;
-  const factsOf = askOnce(systemd);
-  const write = (unit: string, ...lines: string[]): Promise<void> =>
+  const readUnit = askOnce(systemd);
+  const writeDropIn = (unit: string, ...settings: string[]): Promise<void> =>
     files.write(
       `/run/systemd/system/${unit}.d/70-muster.conf`,
-      `# Written by muster for this boot.\n[Unit]\n${lines.join('\n')}\n`,
+      `# Written by muster for this boot.\n[Unit]\n${settings.join('\n')}\n`,
     );
 
   await startStandIn(waitingTarget, systemd);
-  const hasOnSuccess = Number(/\d+/.exec(await systemd.version())?.[0]) >= onSuccessSince;
-  const withTarget = bound.filter(unit => watched.includes(unit) && isUnitName(boundTargetOf(unit)));
-  await Promise.all(withTarget.map(unit => systemd.startAtOnce(boundTargetOf(unit))));
-  for (const unit of await withoutLink(watched, factsOf)) {
-    const sources = await findSourceTargets(unit, watched, factsOf);
+  const version = await systemd.version();
+  const hasOnSuccess = Number(/\d+/.exec(version)?.[0]) >= minVersionForOnSuccess;
+  const withBindsToMarker = bound.filter(unit => watched.includes(unit) && isUnitName(boundTargetOf(unit)));
+  await Promise.all(withBindsToMarker.map(unit => systemd.startAtOnce(boundTargetOf(unit))));
+  for (const unit of await withoutLink(watched, readUnit)) {
+    const sources = await findSourceTargets(unit, watched, readUnit);
     if (sources.includes(waitingTarget)) sources.push(firstStopTarget);
-    const writes = [write(unit, `Wants=${standInOf(unit)}`)];
-    if (withTarget.includes(unit)) {
-      writes.push(write(boundTargetOf(unit), `BindsTo=${(await factsOf(unit)).bindsTo.join(' ')}`));
+    const writes = [writeDropIn(unit, `Wants=${standInOf(unit)}`)];
+    if (withBindsToMarker.includes(unit)) {
+      const { bindsTo } = await readUnit(unit);
+      writes.push(writeDropIn(boundTargetOf(unit), `BindsTo=${bindsTo.join(' ')}`));
       sources.push(boundTargetOf(unit));
     }
-    const lines = sources.length > 0 ? [`Before=${sources.join(' ')}`] : [];
-    const second = secondStandInOf(unit);
-    if (sources.length > 0 && hasOnSuccess && isUnitName(second)) {
-      writes.push(write(second, `PartOf=${unit}`));
+    const settings = sources.length > 0 ? [`Before=${sources.join(' ')}`] : [];
+    const secondMarker = secondStandInOf(unit);
+    if (sources.length > 0 && hasOnSuccess && isUnitName(secondMarker)) {
+      writes.push(writeDropIn(secondMarker, `PartOf=${unit}`));
       // In any other mode, this start would conflict with a shutdown.
-      lines.push(`OnSuccess=${second}`, 'OnSuccessJobMode=ignore-dependencies');
+      settings.push(`OnSuccess=${secondMarker}`, 'OnSuccessJobMode=ignore-dependencies');
     }
-    if (lines.length > 0) writes.push(write(standInOf(unit), ...lines));
+    if (settings.length > 0) writes.push(writeDropIn(standInOf(unit), ...settings));
     await settleAll(writes);
   }
 }
 
-/** Returns the units that do not want their stand-in yet. That of corosync has another job (needed-units.ts). */
-export async function withoutLink(watched: readonly string[], factsOf: FactsOf): Promise<string[]> {
-  const units = await Promise.all(watched.filter(unit => !isDaemon(unit)).map(factsOf));
+/**
+ * Returns the units that do not want their stop marker yet. It leaves out the daemons, because corosync's marker has
+ * another purpose (stop-when-unneeded.ts).
+ */
+export async function withoutLink(watched: readonly string[], readUnit: FactsOf): Promise<string[]> {
+  const units = await Promise.all(watched.filter(unit => !isDaemon(unit)).map(readUnit));
   const loaded = units.filter(({ loadState }) => loadState === 'loaded');
   return loaded.filter(({ name, wants }) => !wants.includes(standInOf(name))).map(({ name }) => name);
 }
 
 /** Returns the targets that show a stop which systemd would pass on to this unit. */
-export async function findSourceTargets(unit: string, watched: readonly string[], factsOf: FactsOf): Promise<string[]> {
-  const sources = [...(await reach([unit], factsOf, stopSourcesOf))];
+export async function findSourceTargets(
+  unit: string,
+  watched: readonly string[],
+  readUnit: FactsOf,
+): Promise<string[]> {
+  const sources = [...(await reach([unit], readUnit, stopSourcesOf))];
   const targets = sources.some(isDaemon) ? [waitingTarget] : [];
   for (const source of sources.filter(name => watched.includes(name) && !isDaemon(name))) {
-    // Units that stop each other count as one. An order between their stand-ins would be a cycle.
-    if (!(await reach([source], factsOf, stopSourcesOf)).has(unit)) targets.push(standInOf(source));
+    // Units that stop each other count as one. An order between their stop markers would be a cycle.
+    const upstream = await reach([source], readUnit, stopSourcesOf);
+    if (!upstream.has(unit)) targets.push(standInOf(source));
   }
   return targets;
 }
 
-/** Returns the units whose stop systemd passes on to this one. A start of the cluster brings what a daemon needs. */
+/**
+ * Returns the units whose stop systemd propagates to this one. It returns none for a daemon, because a start of the
+ * cluster starts them anyway.
+ */
 export function stopSourcesOf({ name, requires, bindsTo, requisite, partOf, stopPropagatedFrom }: UnitFacts): string[] {
   if (isDaemon(name)) return [];
-  return [...requires, ...bindsTo, ...requisite, ...partOf, ...stopPropagatedFrom].filter(canPassStopOn);
+  return [...requires, ...bindsTo, ...requisite, ...partOf, ...stopPropagatedFrom].filter(canPropagateStop);
 }
 
 /** Returns the units that a request for this one starts too. */
@@ -146,17 +172,17 @@ export function pulledInBy(unit: UnitFacts): string[] {
 }
 
 async function findDependencies(waiting: readonly string[], systemd: Systemd): Promise<string[]> {
-  const factsOf = askOnce(systemd);
-  const reached = await reach(waiting, factsOf, unit => [
+  const readUnit = askOnce(systemd);
+  const reached = await reach(waiting, readUnit, unit => [
     ...stopSourcesOf(unit).filter(isWatchable),
     ...pulledInBy(unit),
   ]);
   const dependencies: string[] = [];
   for (const unit of [...reached].filter(name => !waiting.includes(name))) {
-    // systemd stops these by itself when the cluster loses its jobs, and that must cost no unit its start.
-    const sources = [...(await reach([unit], factsOf, stopSourcesOf))];
-    const { loadState, stopWhenUnneeded } = await factsOf(unit);
-    const areBound = await Promise.all(sources.map(source => isBoundToJob(source, factsOf)));
+    const sources = [...(await reach([unit], readUnit, stopSourcesOf))];
+    const { loadState, stopWhenUnneeded } = await readUnit(unit);
+    const areBound = await Promise.all(sources.map(source => isBoundToJob(source, readUnit)));
+    // systemd itself stops such a unit when the cluster loses its jobs, which must not count as a stop request.
     if (stopWhenUnneeded || sources.some(isDaemon) || areBound.includes(true)) continue;
     if (loadState === 'loaded') dependencies.push(unit);
   }
@@ -164,19 +190,20 @@ async function findDependencies(waiting: readonly string[], systemd: Systemd): P
 }
 
 /** True if the unit runs only while another one has its start job, as nfs-mountd does before nfs-server. */
-async function isBoundToJob(unit: string, factsOf: FactsOf): Promise<boolean> {
-  const { bindsTo, after } = await factsOf(unit);
+async function isBoundToJob(unit: string, readUnit: FactsOf): Promise<boolean> {
+  const { bindsTo, after } = await readUnit(unit);
   const unordered = bindsTo.filter(other => isWatchable(other) && !after.includes(other));
-  return !(await Promise.all(unordered.map(factsOf))).every(isUp);
+  const states = await Promise.all(unordered.map(readUnit));
+  return !states.every(isUp);
 }
 
 const isDaemon = (unit: string): boolean => clusterDaemons.includes(unit);
 
 function isWatchable(unit: string): boolean {
-  return canPassStopOn(unit) && !isNeverParked(unit) && !unit.startsWith('systemd-');
+  return canPropagateStop(unit) && !isNeverParked(unit) && !unit.startsWith('systemd-');
 }
 
-/** A target of the boot counts, because remote-fs.target passes on the stop of a mount that requires the cluster. */
-function canPassStopOn(unit: string): boolean {
+/** A boot target counts, because remote-fs.target passes on the stop of a mount that requires the cluster. */
+function canPropagateStop(unit: string): boolean {
   return !isOfMuster(unit) && !/^(-\.mount|sysinit\.target)$|\.(slice|device|scope)$/.test(unit);
 }

@@ -23,7 +23,7 @@ import { waitingTarget } from './units.ts';
 
 type StopPorts = Pick<Ports, 'files' | 'systemd'>;
 
-export interface Stops {
+interface StoppedUnits {
   /** The listed units that stay down. */
   readonly stopped: ReadonlySet<string>;
   /** The listed units whose ordinary start would also start a stopped unit. */
@@ -35,45 +35,52 @@ export function isUpOrStarting(unit: UnitState): boolean {
   return isUp(unit) || unit.activeState === 'activating';
 }
 
-/** The stops of the `excused` units do not count. */
+/** The stops of the `ignored` units do not count. */
 export async function findStops(
   listed: readonly ParkedUnit[],
   ports: StopPorts,
-  excused: readonly string[] = [],
-): Promise<Stops> {
+  ignored: readonly string[] = [],
+): Promise<StoppedUnits> {
   const stops = { stopped: new Set<string>(), pulling: new Set<string>() };
-  const origins = (await findOrigins(listed, ports)).filter(unit => !excused.includes(unit));
+  const origins = (await findStopOrigins(listed, ports)).filter(unit => !ignored.includes(unit));
   if (origins.length === 0) return stops;
 
-  const factsOf = askOnce(ports.systemd);
-  const leadsToOrigin = async (units: readonly string[]): Promise<boolean> => {
-    const sources = await reach(units, factsOf, unit => (isUpOrStarting(unit) ? [] : stopSourcesOf(unit)));
+  const readUnit = askOnce(ports.systemd);
+  const dependsOnStoppedUnit = async (units: readonly string[]): Promise<boolean> => {
+    const sources = await reach(units, readUnit, unit => (isUpOrStarting(unit) ? [] : stopSourcesOf(unit)));
     return origins.some(origin => sources.has(origin));
   };
   for (const { unit } of listed.filter(({ role }) => role !== 'own')) {
-    if (await leadsToOrigin([unit])) stops.stopped.add(unit);
-    else if (await leadsToOrigin([...(await reach([unit], factsOf, pulledInBy))])) stops.pulling.add(unit);
+    if (await dependsOnStoppedUnit([unit])) {
+      stops.stopped.add(unit);
+      continue;
+    }
+    const pulledIn = await reach([unit], readUnit, pulledInBy);
+    if (await dependsOnStoppedUnit([...pulledIn])) stops.pulling.add(unit);
   }
   return stops;
 }
 
 /** Returns the watched units that are down after a stop, or whose start would stop a unit that conflicts with them. */
-async function findOrigins(listed: readonly ParkedUnit[], ports: StopPorts): Promise<string[]> {
+async function findStopOrigins(listed: readonly ParkedUnit[], ports: StopPorts): Promise<string[]> {
   const { systemd } = ports;
   const own = listed.filter(({ role }) => role === 'own').map(({ unit }) => unit);
   const watched = (await readWatched(listed, ports)).filter(unit => !own.includes(unit));
   const down = (await systemd.list(watched)).filter(unit => !isUpOrStarting(unit)).map(({ name }) => name);
 
   const facts = await Promise.all(down.map(unit => systemd.unit(unit)));
-  const rivalsOf = ({ conflicts, conflictedBy }: UnitFacts): string[] => [...conflicts, ...conflictedBy];
-  const running = (await systemd.list([...new Set(facts.flatMap(rivalsOf))])).filter(isUpOrStarting);
-  const displaced = facts.filter(unit => running.some(({ name }) => rivalsOf(unit).includes(name)));
-  return [...(await withEndedStandIn(down, systemd)), ...displaced.map(({ name }) => name)];
+  const listConflicts = ({ conflicts, conflictedBy }: UnitFacts): string[] => [...conflicts, ...conflictedBy];
+  const conflicting = [...new Set(facts.flatMap(listConflicts))];
+  const running = (await systemd.list(conflicting)).filter(isUpOrStarting);
+  const inConflict = facts.filter(unit => running.some(({ name }) => listConflicts(unit).includes(name)));
+  const stopped = await withEndedStandIn(down, systemd);
+  return [...stopped, ...inConflict.map(({ name }) => name)];
 }
 
 /**
- * Returns new lines for the units that have lost their job to a stop, and so are parked now. If that stop was meant for
- * the cluster or a dependency, the stand-in starts again. `hasStoppedStack` says that muster has stopped the cluster.
+ * Returns new entries for the units that have lost their job to a stop, and so are parked now. If that stop was meant
+ * for the cluster or a dependency, the stop marker starts again. `hasStoppedStack` says that muster has stopped the
+ * cluster.
  */
 export async function parkStoppedJobs(
   listed: readonly ParkedUnit[],
@@ -81,32 +88,32 @@ export async function parkStoppedJobs(
   { hasStoppedStack = false } = {},
 ): Promise<ParkedUnit[]> {
   const queued = listed.filter(({ isWatched, wasQueued }) => isWatched && wasQueued).map(({ unit }) => unit);
-  const reached = await withEndedStandIn(queued, ports.systemd);
-  if (reached.length === 0) return [];
+  const stopped = await withEndedStandIn(queued, ports.systemd);
+  if (stopped.length === 0) return [];
 
-  const factsOf = askOnce(ports.systemd);
+  const readUnit = askOnce(ports.systemd);
   const watched = await readWatched(listed, ports);
-  const lines: ParkedUnit[] = [];
-  const passedOn: string[] = [];
-  for (const line of listed.filter(({ unit }) => reached.includes(unit))) {
-    const targets = await findSourceTargets(line.unit, watched, factsOf);
+  const entries: ParkedUnit[] = [];
+  const propagated: string[] = [];
+  for (const entry of listed.filter(({ unit }) => stopped.includes(unit))) {
+    const targets = await findSourceTargets(entry.unit, watched, readUnit);
     const stopsWithCluster = targets.includes(waitingTarget);
     const isRolledBack = hasStoppedStack && stopsWithCluster;
-    const facts = await factsOf(line.unit);
+    const facts = await readUnit(entry.unit);
     const hasRun = await isInThisBoot(facts.inactiveExitAt, ports.systemd);
     if (isUpOrStarting(facts) || (hasRun && !isRolledBack)) continue;
 
-    if (isRolledBack || (await isOnlyPassedOn(line.unit, targets, ports.systemd))) passedOn.push(line.unit);
-    // A part of the cluster must not start without it, as other parked units may.
-    const role = stopsWithCluster && line.role !== 'beyond' ? 'needs' : line.role;
-    lines.push({ ...line, role, wasQueued: false });
+    if (isRolledBack || (await isOnlyPassedOn(entry.unit, targets, ports.systemd))) propagated.push(entry.unit);
+    // A unit that stops with the cluster must not start without it, although other parked units may.
+    const role = stopsWithCluster && entry.role !== 'beyond' ? 'needs' : entry.role;
+    entries.push({ ...entry, role, wasQueued: false });
   }
-  await Promise.all(passedOn.map(unit => restoreStandIn(unit, ports.systemd)));
-  return lines;
+  await Promise.all(propagated.map(unit => restoreStandIn(unit, ports.systemd)));
+  return entries;
 }
 
 /**
- * True if the stop of the unit came from one of the `targets`. Without a second stand-in, a stop of its own may have
+ * True if the stop of the unit came from one of the `targets`. Without a second stop marker, a stop of its own may have
  * followed unseen. The unit then stays down, unless the first stop was that of the cluster.
  */
 export async function isOnlyPassedOn(unit: string, targets: readonly string[], systemd: Systemd): Promise<boolean> {
@@ -114,28 +121,30 @@ export async function isOnlyPassedOn(unit: string, targets: readonly string[], s
   const sources = await findTargetsDownAt(activeExitAt, targets, systemd);
   if (sources.includes(waitingTarget)) return true;
   if (sources.length === 0) return false;
-  // A later stop of the restored stand-in starts the second one again, so only its time shows that stop.
-  const second = await readSecondStandIn(unit, systemd);
-  return isUp(second) && !(await isInThisBoot(second?.activeExitAt ?? 0, systemd));
+  // A later stop of the restored stop marker starts the second one again, so only its time shows that stop.
+  const secondMarker = await readSecondMarker(unit, systemd);
+  if (!isUp(secondMarker)) return false;
+  const hasStoppedAgain = await isInThisBoot(secondMarker?.activeExitAt ?? 0, systemd);
+  return !hasStoppedAgain;
 }
 
-/** Starts the stand-in again after a stop that was not meant for the unit, unless a second stop has followed. */
+/** Starts the stop marker again after a stop that was not meant for the unit, unless a second stop has followed. */
 export async function restoreStandIn(unit: string, systemd: Systemd): Promise<void> {
   if (await hasSecondStop(unit, systemd)) return;
   await startStandIn(unit, systemd);
-  // That stop may have come between the question and the start.
+  // The second stop may have come between the check above and the start.
   if (await hasSecondStop(unit, systemd)) await systemd.stopAlone(standInOf(unit));
 }
 
 export async function hasSecondStop(unit: string, systemd: Systemd): Promise<boolean> {
-  const second = await readSecondStandIn(unit, systemd);
-  if (second === undefined || isUpOrStarting(second)) return false;
+  const secondMarker = await readSecondMarker(unit, systemd);
+  if (secondMarker === undefined || isUpOrStarting(secondMarker)) return false;
   // Until the unit is down, systemd also passes on the stops of other units.
   const { activeState, inactiveEnterAt } = await systemd.unit(unit);
-  return activeState !== 'deactivating' && second.activeExitAt > inactiveEnterAt;
+  return activeState !== 'deactivating' && secondMarker.activeExitAt > inactiveEnterAt;
 }
 
-async function readSecondStandIn(unit: string, systemd: Systemd): Promise<UnitFacts | undefined> {
+async function readSecondMarker(unit: string, systemd: Systemd): Promise<UnitFacts | undefined> {
   return isUnitName(secondStandInOf(unit)) ? systemd.unit(secondStandInOf(unit)) : undefined;
 }
 
@@ -146,14 +155,16 @@ export async function findTargetsDownAt(
   systemd: Systemd,
 ): Promise<string[]> {
   const wereDown = await Promise.all(targets.map(target => wasDownAt(time, target, systemd)));
-  return targets.filter((_, place) => wereDown[place]);
+  return targets.filter((_, index) => wereDown[index]);
 }
 
 async function wasDownAt(stoppedAt: Milliseconds, target: string, systemd: Systemd): Promise<boolean> {
   const source = await systemd.unit(target);
-  // systemd forgets the times of a stand-in that its unit does not want yet.
-  if (stoppedAt === 0)
-    return !isUp(source) || source.job?.type === 'stop' || isInThisBoot(source.activeExitAt, systemd);
+  // systemd forgets the times of a stop marker that its unit does not want yet.
+  if (stoppedAt === 0) {
+    const isDownOrStopping = !isUp(source) || source.job?.type === 'stop';
+    return isDownOrStopping || isInThisBoot(source.activeExitAt, systemd);
+  }
   if (source.activeExitAt <= stoppedAt) return !isUp(source) || stoppedAt <= source.activeEnterAt;
   if (source.name !== waitingTarget || source.activeEnterAt < stoppedAt) return false;
 

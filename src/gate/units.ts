@@ -24,7 +24,7 @@ export const requestedTarget = 'muster-requested.target';
 export const bootTarget = 'muster-boot.target';
 /** Before a late start of the cluster, this unit makes systemd skip the oneshots that the boot has finished. */
 export const onceUnit = 'muster-once.service';
-/** After a late start of the cluster, this unit starts again what has failed beyond a target of the boot. */
+/** After a late start of the cluster, this unit restarts the failed units that come after a boot target. */
 export const catchUpUnit = 'muster-catch-up.service';
 /**
  * This unit starts muster-stop-order.target once pacemaker is up. That target makes systemd stop pacemaker before
@@ -35,7 +35,7 @@ export const stopOrderUnit = 'muster-stop-order.service';
  * While this target is active, a shutdown stops pacemaker before the storage and network units in the target's After=.
  */
 export const stopOrderTarget = 'muster-stop-order.target';
-/** The names of the targets that show a stop of a waiting unit begin with this. */
+/** The prefix of the stop markers, which are targets that record the stop of a waiting unit. */
 export const standInPrefix = 'parked-by-muster@';
 
 /** muster and units/muster-fallback exchange their files here. */
@@ -47,9 +47,12 @@ export const fallbackNote = `${runFolder}/fallback`;
  * crashes, then does not count that stop as a clean shutdown.
  */
 export const ownStopNote = `${runFolder}/own-stop`;
-/** Has the process id of the last attempt of muster.service that has itself stopped a daemon. */
+/** This file has the process id of the last invocation of muster.service that has itself stopped a daemon. */
 export const stoppingAttemptNote = `${runFolder}/stopping-attempt`;
-/** No stop of muster-waiting.target up to the time in this file, in systemd's microseconds, was an order. */
+/**
+ * This file has a time in systemd's microseconds. Up to that time, no stop of muster-waiting.target counts as a request
+ * to stop the cluster.
+ */
 export const noOrderNote = `${runFolder}/no-order`;
 
 /** An upgrade may leave muster-starts.target of earlier versions loaded. units/muster-fallback has the same list. */

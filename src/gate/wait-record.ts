@@ -1,13 +1,13 @@
 /**
- * Records since when the boot waits, for later attempts of muster.service. The one line is `JOB SINCE`. While the gate
- * has that job, units/muster-fallback lets a request for the cluster through.
+ * Records since when the boot waits, for later invocations of muster.service. The one line is `JOB SINCE`. While the
+ * gate has that job, units/muster-fallback lets a request for the cluster through.
  */
 import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { pathInThisBoot } from './parked-list.ts';
 
-export interface WaitRecord {
+interface WaitRecord {
   /** The id of the gate's start job. A gate that shuts again has another one. */
   readonly gateJob: number;
   readonly since: Milliseconds;
@@ -23,6 +23,7 @@ export async function readWaitRecord(ports: RecordPorts): Promise<WaitRecord | u
 
 /** Returns false if the record could not be written. */
 export async function writeWaitRecord({ gateJob, since }: WaitRecord, ports: RecordPorts): Promise<boolean> {
-  const writing = ports.files.write(await pathInThisBoot('boot-waits', ports), `${gateJob} ${Math.round(since)}\n`);
-  return writing.then(() => true, logErrorAndUse(false));
+  const path = await pathInThisBoot('boot-waits', ports);
+  const line = `${gateJob} ${Math.round(since)}\n`;
+  return ports.files.write(path, line).then(() => true, logErrorAndUse(false));
 }

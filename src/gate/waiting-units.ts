@@ -40,12 +40,12 @@ import { isOfMuster } from './units.ts';
 type WaitingPorts = Pick<Ports, 'clock' | 'files' | 'systemd'>;
 
 /** The units after the boot's targets wait at most this long for the parked ones. */
-const catchUpLimit: Milliseconds = 30_000;
+const catchUpTimeoutMs: Milliseconds = 30_000;
 
 export class WaitingUnits {
   readonly #ports: WaitingPorts;
   /** All units that have waited in this run. muster-unpark.service empties the saved list even if corosync then fails. */
-  #seen: ParkedUnit[] = [];
+  #units: ParkedUnit[] = [];
   /** The listed units that can run only while a waiting unit has its job. */
   #bound: string[] = [];
   /** True once the wait has lasted beyond its first seconds. */
@@ -56,63 +56,75 @@ export class WaitingUnits {
   }
 
   get all(): readonly ParkedUnit[] {
-    return this.#seen;
+    return this.#units;
   }
 
-  /** Takes over what parking, an earlier attempt or the fallback has listed. */
+  /** Loads the units that parking, an earlier invocation or the fallback has listed, and updates their stop markers. */
   async load(): Promise<void> {
     const saved = await readParked(this.#ports);
     this.#remember(saved);
     await this.reviewBoundUnits();
-    await this.#watchRemaining(saved);
+    await this.#addMissingMarkers(saved);
   }
 
   /** Lists the units whose jobs wait behind the gate. */
   async add(queued: readonly QueuedUnit[], graph: JobGraph): Promise<void> {
     const ports = this.#ports;
-    const ofTheSite = queued.filter(({ unit }) => !isOfMuster(unit) && !sbds.includes(unit));
-    const [beyond, bound] = await Promise.all([unitsBeyondTheBoot(graph, ports.systemd), boundUnits(queued, ports)]);
-    const found = [...ofTheSite.map(asQueued), ...beyond];
-    const watched = await this.#watch([...found, ...bound].filter(isWatchedWhileWaiting));
+    const siteUnits = queued.filter(({ unit }) => !isOfMuster(unit) && !sbds.includes(unit));
+    const [afterTargets, bound] = await Promise.all([
+      unitsBeyondTheBoot(graph, ports.systemd),
+      boundUnits(queued, ports),
+    ]);
+    const found = [...siteUnits.map(toQueuedEntry), ...afterTargets];
+    const watched = await this.#addMarkers([...found, ...bound].filter(needsStopMarker));
 
     const saved = await readParked(ports);
-    const lines = found.map((line): ParkedUnit => {
-      const known = saved.find(({ unit }) => unit === line.unit) ?? line;
-      const isWatched = isWatchedWhileWaiting(line) && watched.includes(line.unit);
+    const entries = found.map((entry): ParkedUnit => {
+      const known = saved.find(({ unit }) => unit === entry.unit) ?? entry;
+      const isWatched = needsStopMarker(entry) && watched.includes(entry.unit);
       return isWatched ? { ...known, isWatched, wasQueued: true } : known;
     });
-    const list = mergeLists(mergeLists(lines, bound), saved);
-    this.#bound = queued.flatMap(({ boundBy }) => boundBy).filter(unit => list.some(line => line.unit === unit));
+    const list = mergeLists(mergeLists(entries, bound), saved);
+    this.#bound = queued.flatMap(({ boundBy }) => boundBy).filter(unit => list.some(entry => entry.unit === unit));
     this.#remember(list);
     const isSaved = ({ unit, isWatched = false, wasQueued = false }: ParkedUnit): boolean =>
       saved.some(old => old.unit === unit && old.isWatched === isWatched && old.wasQueued === wasQueued);
     if (list.every(isSaved)) return;
     await writeList(list, ports);
-    if (this.#hasWaited) await this.#noteWait();
+    if (this.#hasWaited) await this.#recordWait();
   }
 
-  /** Notes which units have lost their job to a stop. Call this soon after it, so that their next stop shows too. */
+  /**
+   * Records which units have lost their job to a stop. Call this soon after that stop, so that their markers can record
+   * the next one.
+   */
   async reviewStops({ hasStoppedStack = false, isOpening = false } = {}): Promise<void> {
     await this.reviewBoundUnits({ isOpening });
-    if (!this.#seen.some(({ isWatched }) => isWatched)) return;
-    await this.#replace(await parkStoppedJobs(await this.#readAll(), this.#ports, { hasStoppedStack }));
+    if (!this.#units.some(({ isWatched }) => isWatched)) return;
+    const listed = await this.#readAll();
+    const parked = await parkStoppedJobs(listed, this.#ports, { hasStoppedStack });
+    await this.#saveEntries(parked);
   }
 
-  /** Notes which units with BindsTo= have gone down. That changes no job, so call this at each look at the gate. */
+  /** Records which bound units have gone down. That changes no job, so it is safe at each poll of the gate. */
   async reviewBoundUnits({ isOpening = false } = {}): Promise<void> {
-    if (!this.#seen.some(mayBeBound)) return;
-    await this.#replace(await parkBoundUnits(await this.#readAll(), this.#ports, { isOpening }));
+    if (!this.#units.some(mayBeBound)) return;
+    const listed = await this.#readAll();
+    const parked = await parkBoundUnits(listed, this.#ports, { isOpening });
+    await this.#saveEntries(parked);
   }
 
-  /** A bound unit that somebody has started again will stop with the jobs too, so its next stop has to be judged. */
+  /**
+   * A bound unit that somebody has started again will stop with the jobs too, so muster must classify its next stop.
+   */
   async noteRestartedBoundUnits(): Promise<void> {
-    const judged = this.#seen.filter(
+    const recordedAsDown = this.#units.filter(
       ({ unit, role, isWatched }) => role === 'needs' && isWatched && this.#bound.includes(unit),
     );
-    if (judged.length === 0) return;
-    const states = await this.#ports.systemd.list(judged.map(({ unit }) => unit));
-    const running = judged.filter((_, place) => isUp(states[place]));
-    await this.#replace(running.map(line => ({ ...line, isWatched: false, wasQueued: false })));
+    if (recordedAsDown.length === 0) return;
+    const states = await this.#ports.systemd.list(recordedAsDown.map(({ unit }) => unit));
+    const running = recordedAsDown.filter((_, index) => isUp(states[index]));
+    await this.#saveEntries(running.map(entry => ({ ...entry, isWatched: false, wasQueued: false })));
   }
 
   /**
@@ -121,8 +133,8 @@ export class WaitingUnits {
    */
   async prepareLateStart({ isStarting }: { readonly isStarting: boolean }): Promise<boolean> {
     const ports = this.#ports;
-    const names = this.#seen.map(({ unit }) => unit);
-    const parkable = this.#seen.filter(({ role }) => role !== 'beyond').map(({ unit }) => unit);
+    const names = this.#units.map(({ unit }) => unit);
+    const parkable = this.#units.filter(({ role }) => role !== 'beyond').map(({ unit }) => unit);
     if (parkable.length === 0) return false;
     await this.reviewStops();
     if (isStarting) {
@@ -130,14 +142,15 @@ export class WaitingUnits {
       return true;
     }
 
-    await this.#noteWait();
-    const watched = await readWatched(this.#seen, ports);
-    const bound = this.#seen.filter(mayBeBound).map(({ unit }) => unit);
+    await this.#recordWait();
+    const watched = await readWatched(this.#units, ports);
+    const bound = this.#units.filter(mayBeBound).map(({ unit }) => unit);
     await linkStandIns(watched, bound, ports);
     await spareFinishedOneshots(names, ports);
     await keepNeeded(await findNeededUnits(parkable, ports), ports);
     // One of the two steps above may have reloaded systemd already.
-    if ((await withoutLink(watched, askOnce(ports.systemd))).length > 0) await ports.systemd.reload().catch(logError);
+    const awaitingReload = await withoutLink(watched, askOnce(ports.systemd));
+    if (awaitingReload.length > 0) await ports.systemd.reload().catch(logError);
     // After parking, a reload stops the bound units.
     await this.reviewBoundUnits();
     return true;
@@ -145,7 +158,7 @@ export class WaitingUnits {
 
   /** Leaves all units that have waited to the next start of the cluster, no matter who makes it. */
   async leaveToNextStart(): Promise<void> {
-    if (this.#seen.length === 0) return;
+    if (this.#units.length === 0) return;
     await this.reviewStops();
     await writeParked(await this.#readAll(), this.#ports);
   }
@@ -154,97 +167,109 @@ export class WaitingUnits {
   async start({ hasStoppedStack }: { readonly hasStoppedStack: boolean }, signal: AbortSignal): Promise<void> {
     const ports = this.#ports;
     await this.load();
-    if (this.#seen.length === 0) return;
+    if (this.#units.length === 0) return;
     await this.reviewStops({ hasStoppedStack });
     // With the cluster, systemd has also stopped the units that need it.
-    const asOwed = (line: ParkedUnit) =>
-      hasStoppedStack && line.role === 'needs' ? { ...line, wasQueued: false } : line;
-    const all = (await this.#readAll()).map(asOwed);
-    const beyond = all.filter(({ role }) => role === 'beyond');
-    const before = all.filter(({ role }) => role !== 'beyond');
-    await startOwed(before, all, ports, signal);
-    if ((await findOwed(beyond, ports.systemd)).length > 0) {
+    const markParkedIfStopped = (entry: ParkedUnit) =>
+      hasStoppedStack && entry.role === 'needs' ? { ...entry, wasQueued: false } : entry;
+    const all = (await this.#readAll()).map(markParkedIfStopped);
+    const afterTargets = all.filter(({ role }) => role === 'beyond');
+    const beforeTargets = all.filter(({ role }) => role !== 'beyond');
+    await startOwed(beforeTargets, all, ports, signal);
+
+    const pendingAfterTargets = await findOwed(afterTargets, ports.systemd);
+    if (pendingAfterTargets.length > 0) {
       const daemons = (await ports.systemd.list(clusterDaemons)).filter(isUp).map(({ name }) => name);
-      await this.#letComeFirst(before, signal);
+      await this.#waitForStartJobs(beforeTargets, signal);
       // Somebody may have stopped the cluster meanwhile, and a request could start it again.
-      if (!(await ports.systemd.list(daemons)).every(isUpOrStarting)) return this.leaveToNextStart();
+      const daemonsNow = await ports.systemd.list(daemons);
+      if (!daemonsNow.every(isUpOrStarting)) return this.leaveToNextStart();
     }
-    await startOwed(beyond, all, ports, signal);
+    await startOwed(afterTargets, all, ports, signal);
     await writeParked([], ports);
-    // After a wait, `muster status` needs the stand-ins to tell a stopped unit from one that did not come up.
-    if (all.some(isWatchedWhileWaiting) && (await readWaited(ports)).length === 0) await endStandIns(all, ports);
+
+    if (!all.some(needsStopMarker)) return;
+    // After a wait, `muster status` needs the stop markers to tell a stopped unit from one that did not come up.
+    const waited = await readWaited(ports);
+    if (waited.length === 0) await endStandIns(all, ports);
   }
 
   async #readAll(): Promise<ParkedUnit[]> {
-    return mergeLists(await readParked(this.#ports), this.#seen);
+    return mergeLists(await readParked(this.#ports), this.#units);
   }
 
-  async #replace(lines: readonly ParkedUnit[]): Promise<void> {
-    if (lines.length === 0) return;
-    this.#seen = replaceLines(
-      this.#seen,
-      lines.map(line => ({ ...line, wasQueued: true })),
-    );
-    await writeList(replaceLines(await this.#readAll(), lines), this.#ports);
+  async #saveEntries(entries: readonly ParkedUnit[]): Promise<void> {
+    if (entries.length === 0) return;
+    this.#units = replaceLines(this.#units, entries.map(markQueued));
+    await writeList(replaceLines(await this.#readAll(), entries), this.#ports);
   }
 
-  async #noteWait(): Promise<void> {
+  async #recordWait(): Promise<void> {
     this.#hasWaited = true;
-    if (this.#seen.some(isWatchedWhileWaiting)) await addToWaited(this.#seen, this.#ports);
+    if (this.#units.some(needsStopMarker)) await addToWaited(this.#units, this.#ports);
   }
 
-  /** Gives these units and their dependencies a stand-in. Returns all units that have one. */
-  async #watch(lines: readonly ParkedUnit[]): Promise<string[]> {
-    if (lines.length === 0) return [];
+  /** Gives these units and their dependencies a stop marker. Returns all units that have one. */
+  async #addMarkers(entries: readonly ParkedUnit[]): Promise<string[]> {
+    if (entries.length === 0) return [];
     const { systemd } = this.#ports;
-    const known = await readWatched(this.#seen, this.#ports);
-    // Before the link is made, a start of a unit does not bring its stand-in back.
-    const startedAgain = (await systemd.list(await withEndedStandIn(known, systemd))).filter(isUpOrStarting);
+    const known = await readWatched(this.#units, this.#ports);
+    // Until its drop-in is loaded, a start of a unit does not start its stop marker again.
+    const stopped = await withEndedStandIn(known, systemd);
+    const startedAgain = (await systemd.list(stopped)).filter(isUpOrStarting);
     await Promise.all(startedAgain.map(({ name }) => startStandIn(name, systemd)));
-    const units = lines.map(({ unit }) => unit);
+    const units = entries.map(({ unit }) => unit);
     return watchUnits(units, known, this.#ports);
   }
 
-  /** Watches what others have listed, once it is down. */
-  async #watchRemaining(saved: readonly ParkedUnit[]): Promise<void> {
-    const lines = saved.filter(line => isWatchedWhileWaiting(line) && !line.wasQueued && !line.isWatched);
-    if (lines.length === 0) return;
-    const states = await this.#ports.systemd.list(lines.map(({ unit }) => unit));
+  /** Gives a stop marker to each parked unit that is down and has none, because another process has listed it. */
+  async #addMissingMarkers(saved: readonly ParkedUnit[]): Promise<void> {
+    const entries = saved.filter(entry => needsStopMarker(entry) && !entry.wasQueued && !entry.isWatched);
+    if (entries.length === 0) return;
+    const states = await this.#ports.systemd.list(entries.map(({ unit }) => unit));
     const running = states.filter(isUpOrStarting).map(({ name }) => name);
     const known = await readWatched(saved, this.#ports);
-    const down = lines.filter(({ unit }) => !running.includes(unit) && !known.includes(unit));
-    const watched = await this.#watch(down);
+    const down = entries.filter(({ unit }) => !running.includes(unit) && !known.includes(unit));
+    const watched = await this.#addMarkers(down);
     const added = down.map(({ unit }) => unit).filter(unit => watched.includes(unit));
     if (added.length === 0) return;
 
-    const mark = (line: ParkedUnit): ParkedUnit => (added.includes(line.unit) ? { ...line, isWatched: true } : line);
-    this.#seen = this.#seen.map(mark);
-    await writeList((await readParked(this.#ports)).map(mark), this.#ports);
+    const markWatched = (entry: ParkedUnit): ParkedUnit =>
+      added.includes(entry.unit) ? { ...entry, isWatched: true } : entry;
+    this.#units = this.#units.map(markWatched);
+    await writeList((await readParked(this.#ports)).map(markWatched), this.#ports);
   }
 
-  /** No order makes a failed web server wait for a parked mount any more, because remote-fs.target has been reached. */
-  async #letComeFirst(first: readonly ParkedUnit[], signal: AbortSignal): Promise<void> {
+  /**
+   * Waits for these units, because systemd no longer orders anything through a target that is reached. A web server
+   * after remote-fs.target would otherwise start before its parked mount.
+   */
+  async #waitForStartJobs(units: readonly ParkedUnit[], signal: AbortSignal): Promise<void> {
     const { systemd, clock } = this.#ports;
-    const starting = (await systemd.list(first.map(({ unit }) => unit))).filter(({ job }) => job !== undefined);
+    const starting = (await systemd.list(units.map(({ unit }) => unit))).filter(({ job }) => job !== undefined);
     const ends = starting.map(async ({ name }) => (await systemd.follow(name)).ended);
-    await within(settleAll(ends), catchUpLimit, clock, signal);
+    await within(settleAll(ends), catchUpTimeoutMs, clock, signal);
   }
 
   #remember(units: readonly ParkedUnit[]): void {
-    this.#seen = mergeLists(
-      units.map(one => ({ ...one, wasQueued: true })),
-      this.#seen,
-    );
+    this.#units = mergeLists(units.map(markQueued), this.#units);
   }
 }
 
-/** muster starts its own services whatever happens, and muster-waiting.target shows a stop of a daemon. */
-function isWatchedWhileWaiting({ unit, role }: ParkedUnit): boolean {
+/**
+ * The services of muster.yaml need no marker, because muster always starts them. For the daemons, muster-waiting.target
+ * records a stop.
+ */
+function needsStopMarker({ unit, role }: ParkedUnit): boolean {
   return role !== 'own' && !clusterDaemons.includes(unit);
 }
 
 /** A unit that a daemon pulls in never starts without that daemon, whatever its own dependencies say. */
-function asQueued(unit: QueuedUnit): ParkedUnit {
+function toQueuedEntry(unit: QueuedUnit): ParkedUnit {
   const role = unit.comesWithDaemon && unit.role !== 'own' ? 'needs' : unit.role;
   return { ...unit, role, wasQueued: true };
+}
+
+function markQueued(entry: ParkedUnit): ParkedUnit {
+  return { ...entry, wasQueued: true };
 }

@@ -2,11 +2,11 @@ src/gate/behind-the-gate.ts:
   test: test/gate/behind-the-gate.test.ts
   login-parked:
     means: one line of fstab locks the administrator out for as long as the storage is away
-    code: '|| ofTheLogin.test(unit)'
+    code: '|| loginUnitPattern.test(unit)'
     becomes: ''
   boot-target-parked:
     means: multi-user.target is parked with the cluster, so the boot never reaches it
-    code: 'ofTheBoot.test(unit) ||'
+    code: bootTargetPattern.test(unit) ||
     becomes: ''
   requisite-only-follows:
     means: a unit with Requisite=pacemaker.service is started without the cluster, fails, and never comes back
@@ -33,7 +33,7 @@ src/gate/parking.ts:
     becomes: ''
   stops-not-awaited:
     means: systemd refuses the start of a unit that was parked a moment ago, and that unit is lost
-    code: await stopsEnded(units, ports);
+    code: await waitForStopJobs(units, ports);
     becomes: ''
   parking-forgets-earlier:
     means: a second parking forgets the units of the first
@@ -60,14 +60,14 @@ src/gate/stops.ts:
     becomes: if (true) return
   cluster-stop-costs-start:
     means: a unit stays down because a stop of the cluster has taken its job
-    code: await Promise.all(passedOn.map(unit => restoreStandIn(unit, ports.systemd)));
+    code: await Promise.all(propagated.map(unit => restoreStandIn(unit, ports.systemd)));
     becomes: ''
 
 src/gate/signs-of-life.ts:
   test: test/gate/signs-of-life.test.ts
   first-sign-at-once:
     means: a muster that crashes soon after each start keeps the fallback from starting the cluster
-    code: await clock.sleep(firstAfter, signal);
+    code: await clock.sleep(firstDelayMs, signal);
     becomes: ''
   silent-bus-counts-alive:
     means: the fallback waits two minutes for a muster without a bus
@@ -85,8 +85,8 @@ src/gate/waiting-units.ts:
   test: test/engine/boot-queue.test.ts
   failed-jobs-forgotten:
     means: a unit that requires pacemaker stays down because the first attempt of corosync has failed
-    code: (await this.#readAll()).map(asOwed)
-    becomes: (await readParked(ports)).map(asOwed)
+    code: (await this.#readAll()).map(markParkedIfStopped)
+    becomes: (await readParked(ports)).map(markParkedIfStopped)
   earlier-list-forgotten:
     means: a unit that an earlier attempt of muster.service has parked stays down if corosync fails once
     code: this.#remember(saved);
@@ -94,14 +94,14 @@ src/gate/waiting-units.ts:
   catch-up-without-limit:
     test: test/gate/waiting-units.test.ts
     means: a parked unit that hangs keeps a failed web server down
-    code: catchUpLimit, clock
+    code: catchUpTimeoutMs, clock
     becomes: '3_600_000, clock'
 
 src/engine/boot-wait.ts:
   test: test/engine/boot-wait.test.ts
   parked-behind-other-job:
     means: the boot is called finished while the cluster only waits for what it also waits for without muster
-    code: '!this.#isLate && (await this.#hasJobsAhead(graph))'
+    code: '!this.#isPastDeadline && (await this.#hasJobsAhead(graph))'
     becomes: 'false'
   boot-wait-begins-anew:
     means: each attempt lets the boot wait for the whole bootWait again
@@ -160,8 +160,8 @@ src/engine/stop-orders.ts:
     becomes: ''
   start-after-stop-ignored:
     means: a stop wins over the start that has followed it
-    code: if (wasOrder && !isStartedSince)
-    becomes: if (wasOrder)
+    code: if (wasStopRequest && !isStartedSince)
+    becomes: if (wasStopRequest)
   old-conflict-holds:
     means: a start of muster does not overrule a conflicting unit
     code: inactiveExitAt > activeEnterAt
@@ -175,7 +175,7 @@ src/gate/enabled.ts:
   test: test/gate/enabled.test.ts
   disabled-without-mark:
     means: a cluster that an old muster has disabled does not start
-    code: mark === undefined || link !== undefined
+    code: flag === undefined || link !== undefined
     becomes: link !== undefined
 
 src/gate/finished-oneshots.ts:

@@ -9,8 +9,8 @@ src/systemd/jobs.ts:
   test: test/systemd/jobs/lost-answers.test.ts
   lost-end-counts-as-done:
     means: a start that ended while the bus was away is taken for one that succeeded
-    code: jobIn(end.body[0]) !== tracked.jobId) this.#end(tracked, 'lost');
-    becomes: jobIn(end.body[0]) !== tracked.jobId) this.#end(tracked, 'done');
+    code: decodeJobId(end.body[0]) !== tracked.jobId) this.#end(tracked, 'lost');
+    becomes: decodeJobId(end.body[0]) !== tracked.jobId) this.#end(tracked, 'done');
   started-twice:
     means: a start whose answer was lost is asked for again, also where the service has started and an administrator has stopped it since
     code: job || hasChanged
