@@ -150,7 +150,7 @@ export interface HttpAnswer {
   readonly body: string;
 }
 
-export interface HttpRequest {
+interface HttpRequest {
   /** An `http:` or `https:` URL. A user and password in it are sent as `Authorization`. */
   readonly url: string;
   /** The method, by default GET. No request has a body. */
@@ -169,12 +169,12 @@ export interface HttpFailure extends NetworkFailure {
   readonly certificate?: CertificateProblem;
 }
 
-export type RecordType = 'A' | 'AAAA' | 'CNAME' | 'MX' | 'NS' | 'PTR' | 'SRV' | 'TXT';
+type DnsRecordType = 'A' | 'AAAA' | 'CNAME' | 'MX' | 'NS' | 'PTR' | 'SRV' | 'TXT';
 
 export interface NameQuery {
   readonly name: string;
   /** The type of record. Without it, the query asks for addresses of both families. */
-  readonly type: RecordType | undefined;
+  readonly type: DnsRecordType | undefined;
   /**
    * The name server, as in `10.0.0.53:53` or `[fd00::53]:53`. Without it, the system's resolver answers, which for
    * addresses is getaddrinfo.

@@ -7,7 +7,7 @@ import { logProgram } from './logged-commands.ts';
 
 const childArgument = '--child-for-checks';
 
-/** A shell has no channel to its child, so nobody can type this. */
+/** It also requires the IPC channel, so that typing the argument in a shell does not start this mode. */
 export function isChildMuster(): boolean {
   return process.argv[2] === childArgument && process.send !== undefined;
 }
@@ -38,7 +38,7 @@ export function runChildMuster(request: object, onReply: (reply: never) => void,
   return logProgram(['muster', childArgument], run, () => 'ended');
 }
 
-/** The side of the child. A stray error ends nothing here, because the rest of the work is still of use. */
+/** Runs in the child. A stray error ends nothing here, because the rest of the work is still of use. */
 export async function serveParent(
   work: (request: never, reply: (reply: object) => void) => Promise<void>,
 ): Promise<void> {

@@ -28,7 +28,7 @@ import { executed, throughShell, withStartProblem } from './through-shell.ts';
 
 const defaultMaxOutput = 1024 * 1024;
 /** The time that a killed command gets to die, and that an ended command gets to empty its pipes. */
-const grace: Milliseconds = 200;
+const gracePeriodMs: Milliseconds = 200;
 const noEnd = { exitCode: undefined, signal: undefined, timedOut: false, spawnError: undefined };
 const empty: CommandResult = { ...noEnd, stdout: '', stderr: '' };
 const killed = { signal: 'SIGKILL', timedOut: true };
@@ -47,7 +47,7 @@ interface RunOptions extends CommandOptions {
  * Returns the environment variables for every program that muster runs. None is inherited from muster, because a check
  * must give the same answer by hand and at boot.
  */
-const environment = (folders = searchPath) => ({
+const buildEnvironment = (folders = searchPath) => ({
   PATH: folders.join(':'),
   LANG: 'C.UTF-8',
   HOME: userInfo().homedir,
@@ -58,20 +58,22 @@ export const hostCommands: Commands = withDebugLog({
     // The key changes with the mounts, because a program that is stuck on a detached mount may work on the new one.
     const remoteMounts = currentMounts().filter(({ backing }) => backing === 'remote');
     const keyed = { ...options, key: keyOf([...argv, ...remoteMounts.map(({ id }) => id)]) };
-    if (options.outside !== true) return runUnlessStuck(runHere, argv, keyed);
+    if (options.outside !== true) return runUnlessStuck(runDirectly, argv, keyed);
     // At boot, systemd-run runs the program outside the sandbox of muster.service, and from a terminal muster runs it
     // directly. Both ways go through /bin/sh with the same PATH, so both find the same program.
-    const run = isInSandbox() ? runOutside : runHere;
-    return withStartProblem(await runUnlessStuck(run, throughShell(argv, environment()), keyed));
+    const run = isInSandbox() ? runAsTransientUnit : runDirectly;
+    return withStartProblem(await runUnlessStuck(run, throughShell(argv, buildEnvironment()), keyed));
   },
 
   async follow(argv, line, signal) {
     const notRun: CommandResult = { ...empty, spawnError: 'ABORTED' };
-    const end = await runHere(argv, { timeout: Infinity, signal, maxOutput: 4096, line }).catch(logErrorAndUse(notRun));
+    const end = await runDirectly(argv, { timeout: Infinity, signal, maxOutput: 4096, line }).catch(
+      logErrorAndUse(notRun),
+    );
     if (signal.aborted) return 'aborted';
     if (end.spawnError !== undefined) return `could not be started (${end.spawnError})`;
-    const how = end.signal === undefined ? `exit ${end.exitCode ?? '?'}` : `killed by ${end.signal}`;
-    return lastLine(end.stderr) === '' ? how : `${how}: ${lastLine(end.stderr)}`;
+    const outcome = end.signal === undefined ? `exit ${end.exitCode ?? '?'}` : `killed by ${end.signal}`;
+    return lastLine(end.stderr) === '' ? outcome : `${outcome}: ${lastLine(end.stderr)}`;
   },
 });
 
@@ -98,9 +100,9 @@ export async function runFileTool(
     maxOutput: Infinity,
     encoding: 'latin1',
   } as const;
-  // `timeout` ends the tool even if muster is killed, as by a monitoring agent that has lost its patience.
+  // `timeout` ends the tool even if muster is killed, as by a monitoring agent at its own timeout.
   const limited = ['timeout', '--signal=KILL', `${(2 * timeout) / 1000}`, ...argv];
-  const running = logProgram(argv, () => runUnlessStuck(runHere, limited, options), describeEnd);
+  const running = logProgram(argv, () => runUnlessStuck(runDirectly, limited, options), describeEnd);
   fileTools.set(abort, running);
   return running.finally(() => fileTools.delete(abort));
 }
@@ -118,7 +120,7 @@ const stuckPollInterval: Milliseconds = 500;
 
 /** If an earlier run of the program could not be killed, this one spends its time waiting for that to end. */
 async function runUnlessStuck(
-  run: typeof runHere,
+  run: typeof runDirectly,
   argv: readonly string[],
   options: RunOptions & { readonly key: string },
 ): Promise<CommandResult> {
@@ -146,7 +148,7 @@ function handOverSurvivors(key: string, group: number): void {
 }
 
 /** Node blocks until the program is found and loaded. So a shell does the search if that may reach a server. */
-async function runHere(argv: readonly string[], options: RunOptions): Promise<CommandResult> {
+async function runDirectly(argv: readonly string[], options: RunOptions): Promise<CommandResult> {
   const remote = await remoteSearchFolders();
   if (remote.length === 0) return runChild(argv, searchPath, options);
   const local = searchPath.filter(folder => !remote.includes(folder));
@@ -161,7 +163,7 @@ async function runChild(argv: readonly string[], folders: string[], options: Run
 
   const subprocess = execa(argv[0] ?? '', argv.slice(1), {
     cwd: '/',
-    env: { ...environment(folders), ...options.variables },
+    env: { ...buildEnvironment(folders), ...options.variables },
     extendEnv: false,
     stdin: options.input === undefined ? 'ignore' : Buffer.from(options.input),
     // execa's `timeout` takes whole milliseconds only, and 0 means no limit.
@@ -187,7 +189,7 @@ async function runChild(argv: readonly string[], folders: string[], options: Run
   let draining: NodeJS.Timeout | undefined;
   // Closes the child's pipes and stops waiting for the child, so that muster can exit even if the child is stuck in the
   // kernel.
-  const letGo = (): void => {
+  const detach = (): void => {
     clearTimeout(draining);
     subprocess.stdout.destroy();
     subprocess.stderr.destroy();
@@ -195,18 +197,18 @@ async function runChild(argv: readonly string[], folders: string[], options: Run
   };
   // execa waits until stdout and stderr close, but a daemon that the command left behind may keep them open. So muster
   // closes them shortly after the command exits.
-  subprocess.nodeChildProcess.once('exit', () => (draining = setTimeout(letGo, grace).unref()));
+  subprocess.nodeChildProcess.once('exit', () => (draining = setTimeout(detach, gracePeriodMs).unref()));
 
   // execa waits for the command to exit, which never happens if it is stuck in the kernel. So muster applies a time
   // limit of its own.
-  const end = await within(subprocess, timeout + grace, systemClock, signal)
+  const end = await within(subprocess, timeout + gracePeriodMs, systemClock, signal)
     .catch(ignoreAbort(signal))
-    .finally(letGo);
+    .finally(detach);
   const isKilled = end === undefined || end === timedOut || end.timedOut;
   if (isKilled && key !== undefined) handOverSurvivors(key, subprocess.pid);
   if (end === undefined) signal.throwIfAborted();
-  const how = isKilled ? killed : { exitCode: end.exitCode, signal: end.signal };
-  return { ...noEnd, ...how, stdout: stdout().toString(encoding), stderr: stderr().toString() };
+  const outcome = isKilled ? killed : { exitCode: end.exitCode, signal: end.signal };
+  return { ...noEnd, ...outcome, stdout: stdout().toString(encoding), stderr: stderr().toString() };
 }
 
 /** Keeps the first `limit` bytes of a stream, and passes every line to `line`. */
@@ -227,7 +229,7 @@ function collect(stream: Readable, limit: number, line: TextListener | undefined
  * A line of a program's output that exceeds this length is passed on in pieces. Otherwise a program that never ends its
  * line would fill the memory, as it would with execa's `lines` option.
  */
-const longestLine = 64 * 1024;
+const maxLineLength = 64 * 1024;
 
 /**
  * Returns a function that takes text in any portions and passes on whole lines. It holds back a last line without a
@@ -239,7 +241,7 @@ export function createLineSplitter(onLine: TextListener): TextListener {
     const lines = (rest + text).split('\n');
     rest = lines.pop() ?? '';
     lines.forEach(line => onLine(line));
-    if (rest.length <= longestLine) return;
+    if (rest.length <= maxLineLength) return;
     onLine(rest);
     rest = '';
   };
@@ -253,44 +255,48 @@ function lastLine(text: string): string {
  * The extra time that systemd-run gets beyond the timeout of the program that it runs, so that it can report that
  * timeout. systemd-run itself hangs only if systemd does.
  */
-const patienceForSystemd = 2000;
-let units = 0;
+const systemdRunGraceMs = 2000;
+let unitCount = 0;
 
 /**
  * Runs a program through systemd-run, outside the sandbox of muster.service, so that it behaves at boot as it did when
  * tried by hand. systemd-run passes on the program's output and reports how it ended. Each call makes systemd start a
  * unit, so frequent checks such as crm_mon do not use this function.
  */
-async function runOutside(argv: readonly string[], options: RunOptions): Promise<CommandResult> {
+async function runAsTransientUnit(argv: readonly string[], options: RunOptions): Promise<CommandResult> {
   const { timeout, signal, maxOutput = defaultMaxOutput, key = '' } = options;
   signal.throwIfAborted();
-  units += 1;
+  unitCount += 1;
   // The name of the transient unit includes muster's process id, so that it cannot clash with a unit left by an earlier
   // muster process.
-  const unit = `${unitPrefix(key)}${process.pid}-${units}.service`;
+  const unit = `${unitPrefix(key)}${process.pid}-${unitCount}.service`;
 
   const kill = (): void => {
-    const limits = { timeout: patienceForSystemd, signal: new AbortController().signal };
+    const limits = { timeout: systemdRunGraceMs, signal: new AbortController().signal };
     // On abort, muster has systemd kill the program's transient unit, and does not wait for the result.
     hostCommands.run(['systemctl', 'kill', '--signal=KILL', unit], limits).catch(logError);
   };
   signal.addEventListener('abort', kill, { once: true });
 
   try {
-    const asked = outsideArgv(argv, { unit, timeout });
-    return resultOutside(await runHere(asked, { ...options, timeout: timeout + patienceForSystemd }), unit, maxOutput);
+    const command = outsideArgv(argv, { unit, timeout });
+    return resultOutside(
+      await runDirectly(command, { ...options, timeout: timeout + systemdRunGraceMs }),
+      unit,
+      maxOutput,
+    );
   } finally {
     signal.removeEventListener('abort', kill);
   }
 }
 
-type Outside = Readonly<{ unit: string; timeout: Milliseconds }>;
+type TransientUnit = Readonly<{ unit: string; timeout: Milliseconds }>;
 
 /**
  * Returns the systemd-run command that runs a program as a transient unit. systemd kills all processes of that unit
  * when the program ends or times out, even if muster is gone.
  */
-export function outsideArgv(argv: readonly string[], { unit, timeout }: Outside): string[] {
+export function outsideArgv(argv: readonly string[], { unit, timeout }: TransientUnit): string[] {
   const properties = [
     ...[`RuntimeMaxSec=${timeout}ms`, 'KillSignal=SIGKILL', 'WorkingDirectory=/'],
     // Keeps systemd from logging about the temporary unit that systemd-run creates. Each run of the program would
@@ -311,30 +317,30 @@ export function outsideArgv(argv: readonly string[], { unit, timeout }: Outside)
   ];
 }
 
-const ending = /^Finished with result: (\S+)\nMain processes terminated with: code=(\w+)(?:\/|, )status=(\S+)\n/;
+const resultPattern = /^Finished with result: (\S+)\nMain processes terminated with: code=(\w+)(?:\/|, )status=(\S+)\n/;
 
 /**
  * Converts the result of systemd-run into the result of the program itself. systemd-run reports on stderr, after the
  * program's own output.
  */
 export function resultOutside(result: CommandResult, unit: string, maxOutput: number): CommandResult {
-  const own = result.stderr.replace(new RegExp(`^Running as unit: ${unit}.*\n`, 'm'), '');
+  const stderr = result.stderr.replace(new RegExp(`^Running as unit: ${unit}.*\n`, 'm'), '');
   // Only the last "Finished with result" line on stderr counts as systemd-run's report, so that a program cannot fake
   // its result by printing one.
-  const end = own.lastIndexOf('Finished with result: ');
-  const [, how, code, status = ''] = ending.exec(own.slice(end)) ?? [];
-  if (result.spawnError !== undefined) return { ...result, stderr: own };
+  const end = stderr.lastIndexOf('Finished with result: ');
+  const [, outcome, code, status = ''] = resultPattern.exec(stderr.slice(end)) ?? [];
+  if (result.spawnError !== undefined) return { ...result, stderr };
 
-  const refusal = lastLine(own) || 'systemd does not answer';
+  const refusal = lastLine(stderr) || 'systemd does not answer';
   // If systemd-run did not say how the program ended, the program may never have run, so muster reports that it could
   // not start. Otherwise a failure of systemd-run would count as a failure of the program, and wrongly satisfy `not: {
   // command: … }`.
-  if (how === undefined && (result.timedOut || Buffer.byteLength(own) < maxOutput))
+  if (outcome === undefined && (result.timedOut || Buffer.byteLength(stderr) < maxOutput))
     return { ...result, stderr: '', exitCode: undefined, timedOut: false, spawnError: refusal };
-  if (how === undefined) return { ...result, stderr: own };
+  if (outcome === undefined) return { ...result, stderr };
 
-  const ended = { ...result, stderr: own.slice(0, end), exitCode: undefined };
-  if (how === 'timeout') return { ...ended, ...killed };
+  const ended = { ...result, stderr: stderr.slice(0, end), exitCode: undefined };
+  if (outcome === 'timeout') return { ...ended, ...killed };
   // For the signal that killed the program, systemd-run 252 prints `KILL`, and version 257 prints `9/KILL`.
   if (code !== 'exited') return { ...ended, signal: `SIG${status.split('/').at(-1) ?? ''}` };
   return { ...ended, exitCode: parseInt(status, 10) };

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { constants, type Stats, type StatsFs } from 'node:fs';
 import * as fs from 'node:fs/promises';
 
-export interface ToolOutput {
+interface ToolOutput {
   readonly stdout: Buffer;
   /** Has one line for each path that has failed. It is empty after a success. */
   readonly errors: readonly string[];
@@ -140,8 +140,8 @@ const errorCodes: Readonly<Record<string, string>> = {
 };
 
 /** Turns a tool's complaint into an error like those of Node. The coreutils in Rust append the number of the error. */
-function toError(path: string, complaint = 'no result'): Error {
-  const reason = complaint.replaceAll(/^.*: | \(os error \d+\)$/gs, '').toLowerCase();
+function toError(path: string, errorLine = 'no result'): Error {
+  const reason = errorLine.replaceAll(/^.*: | \(os error \d+\)$/gs, '').toLowerCase();
   const code = errorCodes[reason] ?? 'EIO';
   return Object.assign(new Error(`${code}: ${reason}, access '${path}'`), { code });
 }

@@ -16,35 +16,36 @@ import { createMountWatcher, createPathWatcher } from './watchers.ts';
 const defaultLimit = 1024 * 1024;
 const mounts = createMountWatcher();
 const watchWithMounts = createPathWatcher(mounts);
-const watchAlone = createPathWatcher({ listen: () => undefined });
+const watchWithoutMounts = createPathWatcher({ listen: () => undefined });
 
 export const hostFiles: Files = {
   read: (path, limit = defaultLimit, decode = String) =>
     unlessAbsent(async () => decode(await access(readUpTo(limit), path))),
-  type: path => unlessAbsent(async () => typeOf(await access(stat, path))),
+  type: path => unlessAbsent(async () => decodeFileType(await access(stat, path))),
   list: path => unlessAbsent(() => access(readdir, path)),
   entry: path =>
     unlessAbsent(async () => {
       const found = await accessEntry(lstat, path);
-      const target = typeOf(found) === 'symlink' ? await accessEntry(readlink, path) : undefined;
+      const target = decodeFileType(found) === 'symlink' ? await accessEntry(readlink, path) : undefined;
       const { uid: owner, mode, mtimeMs: modifiedAt, ctimeMs: changedAt } = found;
-      return { type: typeOf(found), owner, mode: mode & 0o7777, target, modifiedAt, changedAt };
+      return { type: decodeFileType(found), owner, mode: mode & 0o7777, target, modifiedAt, changedAt };
     }),
-  space: path => unlessAbsent(() => space(path)),
+  space: path => unlessAbsent(() => readSpace(path)),
   async digest(path) {
     const found = await unlessAbsent(() => accessEntry(lstat, path));
     if (!found) return undefined;
-    if (typeOf(found) !== 'file') throw new Error(`${path} is there and is not a plain file: move it away first`);
+    if (decodeFileType(found) !== 'file')
+      throw new Error(`${path} is there and is not a plain file: move it away first`);
     const hash = createHash('sha256');
     await pipeline(createReadStream(path), hash);
     return { sha256: hash.digest('hex'), mode: found.mode & 0o7777 };
   },
   realPath: path => unlessAbsent(() => access(realpath, path)),
   watch: (path, changed, signal, options) =>
-    (options?.mounts === false ? watchAlone : watchWithMounts)(path, changed, signal),
+    (options?.mounts === false ? watchWithoutMounts : watchWithMounts)(path, changed, signal),
   watchMounts: (changed, signal) => mounts.listen(changed, signal),
-  write: (path, text, mode = 0o644) => replace(path, mode, () => text),
-  copy: (from, to, mode) => replace(to, mode, () => createReadStream(from)),
+  write: (path, text, mode = 0o644) => replaceAtomically(path, mode, () => text),
+  copy: (from, to, mode) => replaceAtomically(to, mode, () => createReadStream(from)),
   remove: path => fs.rm(path, { force: true }),
   removeFolder: path =>
     fs.rmdir(path).catch((error: unknown) => {
@@ -53,17 +54,21 @@ export const hostFiles: Files = {
   syncFolder: path => unlessAbsent(() => syncFolder(path)),
 };
 
-let writes = 0;
+let writeCount = 0;
 
 /** Replaces a file by writing a temporary file and renaming it. If this throws, the old file is untouched. */
-async function replace(path: string, mode: number, content: () => string | AsyncIterable<Buffer>): Promise<void> {
+async function replaceAtomically(
+  path: string,
+  mode: number,
+  content: () => string | AsyncIterable<Buffer>,
+): Promise<void> {
   const folder = dirname(path);
   await ensureResponsive(folder);
   const first = await fs.mkdir(folder, { recursive: true, mode: 0o755 });
   // A newly created folder survives a power loss only after an fsync of its parent folder.
   for (let made = folder; first && made.length >= first.length; made = dirname(made)) await syncFolder(dirname(made));
 
-  const temporary = join(folder, `.${basename(path)}.${process.pid}.${++writes}.tmp`);
+  const temporary = join(folder, `.${basename(path)}.${process.pid}.${++writeCount}.tmp`);
   try {
     // A killed muster process with the same process id may have left a temporary file of this name, so muster removes
     // that first.
@@ -91,7 +96,7 @@ async function syncFolder(folder: string): Promise<void> {
   await handle.sync();
 }
 
-async function space(path: string): Promise<Space> {
+async function readSpace(path: string): Promise<Space> {
   const { bsize, blocks, bfree, bavail, files, ffree } = await access(statfs, path);
   // btrfs has no fixed number of inodes and reports a total of 0, which must not count as being out of inodes.
   return { free: bavail * bsize, size: (blocks - bfree + bavail) * bsize, hasInodes: files === 0 || ffree > 0 };
@@ -115,6 +120,6 @@ const fileTypes: Readonly<Record<number, FileType>> = {
   [constants.S_IFCHR]: 'character',
 };
 
-function typeOf({ mode }: FileStatus): FileType {
+function decodeFileType({ mode }: FileStatus): FileType {
   return fileTypes[mode & constants.S_IFMT] ?? 'file';
 }

@@ -3,26 +3,26 @@
  */
 import { join, resolve } from 'node:path';
 
-const mostLinks = 40;
+const maxLinks = 40;
 
 /** Returns the target of a link, or an empty text if the path is not a link. */
-type TargetOf = (path: string) => Promise<string>;
+type LinkReader = (path: string) => Promise<string>;
 
 /** Resolves a path one component at a time, and follows its symbolic links. Returns the resolved path. */
-export async function followPath(path: string, targetOf: TargetOf): Promise<string> {
-  const namesIn = (...paths: string[]) => resolve(...paths).match(/[^/]+/g) ?? [];
-  const names: string[] = namesIn(path);
-  let way = '/';
+export async function followPath(path: string, readLink: LinkReader): Promise<string> {
+  const splitPath = (...paths: string[]) => resolve(...paths).match(/[^/]+/g) ?? [];
+  const names: string[] = splitPath(path);
+  let resolved = '/';
   let links = 0;
 
   for (let name = names.shift(); name !== undefined; name = names.shift()) {
-    const target = await targetOf(join(way, name));
-    if (target === '' || links === mostLinks) way = join(way, name);
+    const target = await readLink(join(resolved, name));
+    if (target === '' || links === maxLinks) resolved = join(resolved, name);
     else {
       links += 1;
-      names.unshift(...namesIn(way, target));
-      way = '/';
+      names.unshift(...splitPath(resolved, target));
+      resolved = '/';
     }
   }
-  return way;
+  return resolved;
 }

@@ -47,11 +47,11 @@ export async function acquireLock(path: string, holder: string): Promise<LockRes
   }
   if (!isHeld) return { acquired: false, holder: readFileSync(path, 'utf8') };
 
-  note(descriptor, holder);
+  writeHolder(descriptor, holder);
   const release = (): void => {
     if (!isHeld) return;
     isHeld = false;
-    note(descriptor, '');
+    writeHolder(descriptor, '');
     closeSync(descriptor);
   };
   return { acquired: true, release };
@@ -89,7 +89,7 @@ async function tryLock(descriptor: number, path: string): Promise<boolean> {
 }
 
 /** Writes who holds the lock. If that fails, for example on a full /run, the lock still works. */
-function note(descriptor: number, holder: string): void {
+function writeHolder(descriptor: number, holder: string): void {
   try {
     ftruncateSync(descriptor);
     writeSync(descriptor, holder);

@@ -6,7 +6,7 @@ import { hideKeys } from './stuck-processes.ts';
 
 export function withDebugLog(commands: Commands): Commands {
   return {
-    // Every `command:` runs outside, and a private file shows none of its arguments.
+    // Every `command:` of muster.yaml has `outside` set. Its arguments stay hidden, because the file may be private.
     run: (argv, options) =>
       logProgram(options.outside ? programOnly(argv) : argv, () => commands.run(argv, options), describeEnd),
     follow: (argv, line, signal) => logProgram(argv, () => commands.follow(argv, line, signal), withoutOutput),
@@ -32,7 +32,7 @@ export async function logProgram<Result>(
   }
 }
 
-/** If a file lacks its commas, the first word has the arguments too. */
+/** Cuts the first word too, because it holds all arguments if the list in muster.yaml lacks its commas. */
 function programOnly([first = '']: readonly string[]): string[] {
   return [first.replace(/[^\p{L}\p{N}_./+-].*/su, '')];
 }

@@ -9,9 +9,9 @@ import type { Mount } from './mounts.ts';
 /** A call fails if its mount is silent for this time, so that those whose callers have given up do not pile up. */
 export const callTimeout: Milliseconds = 20_000;
 /** A call gets at most this much more time while its mount answers the calls before it. */
-const longestExtension: Milliseconds = 300_000;
+const maxExtensionMs: Milliseconds = 300_000;
 /** If a disk holds the thread for longer than this, the other disks go on in child processes. */
-const threadPatience: Milliseconds = 250;
+const threadTimeoutMs: Milliseconds = 250;
 
 interface Request {
   readonly call: FileCall<unknown>;
@@ -31,13 +31,13 @@ interface Queue {
  */
 export class MountQueues {
   readonly #clock: Clock;
-  readonly #toolsOf: (mount: Mount) => RunTool;
+  readonly #createToolRunner: (mount: Mount) => RunTool;
   readonly #queues = new Map<string, Queue>();
   #inThread: { readonly ended: Promise<unknown>; readonly overdueAt: Milliseconds } | undefined;
 
-  constructor(clock: Clock, toolsOf: (mount: Mount) => RunTool) {
+  constructor(clock: Clock, createToolRunner: (mount: Mount) => RunTool) {
     this.#clock = clock;
-    this.#toolsOf = toolsOf;
+    this.#createToolRunner = createToolRunner;
   }
 
   async run<Value>(mount: Mount, call: FileCall<Value>, path: string): Promise<Value> {
@@ -45,13 +45,13 @@ export class MountQueues {
 
     const { promise, resolve } = Promise.withResolvers<unknown>();
     const request: Request = { call, path, settle: resolve };
-    const queue = this.#queueOf(mount);
+    const queue = this.#getOrCreateQueue(mount);
     queue.requests.add(request);
     queue.drain();
 
-    const extendsUntil = this.#clock.now() + longestExtension;
-    const patience = { limit: callTimeout, progressAt: () => Math.min(queue.answeredAt, extendsUntil) };
-    const result = await unlessStalled(promise, patience, this.#clock, new AbortController().signal);
+    const extendsUntil = this.#clock.now() + maxExtensionMs;
+    const stallTimeout = { limit: callTimeout, progressAt: () => Math.min(queue.answeredAt, extendsUntil) };
+    const result = await unlessStalled(promise, stallTimeout, this.#clock, new AbortController().signal);
     queue.requests.delete(request);
     // The queue may have been made for another mount point with the same id, so its own error could name that one.
     if (result === timedOut || codeOf(result) === 'ETIMEDOUT') throw noAnswerFrom(mount);
@@ -60,7 +60,7 @@ export class MountQueues {
     return result as Value;
   }
 
-  #queueOf(mount: Mount): Queue {
+  #getOrCreateQueue(mount: Mount): Queue {
     const key = `${mount.backing} ${mount.id}`;
     const existing = this.#queues.get(key);
     if (existing) return existing;
@@ -90,20 +90,22 @@ export class MountQueues {
       .inProcess(path)
       .then(settle, settle)
       .finally(() => (this.#inThread = undefined));
-    this.#inThread = { ended, overdueAt: this.#clock.now() + threadPatience };
+    this.#inThread = { ended, overdueAt: this.#clock.now() + threadTimeoutMs };
     await ended;
     return true;
   }
 
   async #serveInChild(mount: Mount, call: FileCall<unknown>, requests: Set<Request>): Promise<void> {
-    const alike = [...requests].filter(request => request.call === call);
-    const batch = [...Map.groupBy(alike, ({ path }) => path)].slice(0, call.batchSize);
+    const sameCall = [...requests].filter(request => request.call === call);
+    const batch = [...Map.groupBy(sameCall, ({ path }) => path)].slice(0, call.batchSize);
     if (batch.length === 0) return;
 
     const paths = batch.map(([path]) => path);
-    const results = await call.inChild(paths, this.#toolsOf(mount)).catch((error: unknown) => paths.map(() => error));
-    for (const [index, [, ofPath]] of batch.entries()) {
-      for (const request of ofPath) {
+    const results = await call
+      .inChild(paths, this.#createToolRunner(mount))
+      .catch((error: unknown) => paths.map(() => error));
+    for (const [index, [, pathRequests]] of batch.entries()) {
+      for (const request of pathRequests) {
         requests.delete(request);
         request.settle(results[index]);
       }

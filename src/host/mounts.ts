@@ -44,21 +44,23 @@ export function parseMounts(table: string): Mount[] {
     const [type = '', , options = ''] = fileSystem.split(' ');
     const path = unescapeOctal(escapedPath);
     if (path === '') return [];
-    return [{ path, type, id, backing: backingOf(path, type), isIndirect: options.split(',').includes('indirect') }];
+    return [
+      { path, type, id, backing: classifyBacking(path, type), isIndirect: options.split(',').includes('indirect') },
+    ];
   });
 }
 
-function backingOf(path: string, type: string): Backing {
+function classifyBacking(path: string, type: string): Backing {
   if (memoryTypes.has(type) || essentialPaths.has(path) || isSystemPath(path)) return 'system';
   return diskTypes.has(type) ? 'disk' : 'remote';
 }
 
 /** A burst of file calls shares one reading of the table. */
-const freshFor: Milliseconds = 20;
+const cacheLifetimeMs: Milliseconds = 20;
 let cache: { readonly mounts: readonly Mount[]; readonly readAt: Milliseconds } | undefined;
 
 export function currentMounts(): readonly Mount[] {
-  if (cache && performance.now() - cache.readAt < freshFor) return cache.mounts;
+  if (cache && performance.now() - cache.readAt < cacheLifetimeMs) return cache.mounts;
   cache = { mounts: parseMounts(readTable()), readAt: performance.now() };
   return cache.mounts;
 }

@@ -26,16 +26,16 @@ const running = new Map<string, Set<Waiter>>();
  * Caches the results of slow name lookups for the next caller. If the first name server is dead, each lookup takes 5 s
  * or more, and its own caller may have given up.
  */
-const slow = new Map<string, { readonly answer: Answer; readonly at: Milliseconds }>();
-const slowFrom: Milliseconds = 2000;
+const slowLookupCache = new Map<string, { readonly answer: Answer; readonly at: Milliseconds }>();
+const slowThresholdMs: Milliseconds = 2000;
 /**
  * How long muster reuses the cached result of a slow name lookup. It repeats the lookup after half of that time. A name
  * that was not found expires sooner, because it may resolve soon.
  */
-const servesFor = { found: 60_000, missing: 5000 };
+const cacheLifetimeMs = { found: 60_000, missing: 5000 };
 /** This many lookups run at once even with Node's default number of threads. Later ones may wait for a thread. */
-const surelyRunning = 2;
-const threadPatience: Milliseconds = 250;
+const guaranteedThreads = 2;
+const getentDelayMs: Milliseconds = 250;
 
 /** Rejects with the error of getaddrinfo, or with the reason of the signal. */
 export async function findAddresses(query: Query, signal: AbortSignal): Promise<readonly string[]> {
@@ -46,9 +46,9 @@ export async function findAddresses(query: Query, signal: AbortSignal): Promise<
 
 async function findAnswer(query: Query, signal: AbortSignal): Promise<Answer> {
   const key = `${query.family} ${query.hints ?? 0} ${query.name}`;
-  const cached = slow.get(key);
+  const cached = slowLookupCache.get(key);
   const age = cached ? performance.now() - cached.at : Infinity;
-  const limit = cached?.answer instanceof Error ? servesFor.missing : servesFor.found;
+  const limit = cached?.answer instanceof Error ? cacheLifetimeMs.missing : cacheLifetimeMs.found;
   if (cached && age < limit / 2) return cached.answer;
 
   const waiters = running.get(key) ?? startLookup(key, query);
@@ -57,8 +57,8 @@ async function findAnswer(query: Query, signal: AbortSignal): Promise<Answer> {
   using waiting = scope();
   const { promise, resolve } = Promise.withResolvers<Answer>();
   waiters.add(resolve);
-  const mayLackThread = [...running.keys()].indexOf(key) >= surelyRunning;
-  if (mayLackThread) askGetent(query, resolve, waiting.signal).catch(logError);
+  const mayLackThread = [...running.keys()].indexOf(key) >= guaranteedThreads;
+  if (mayLackThread) lookUpWithGetent(query, resolve, waiting.signal).catch(logError);
   return await untilAborted(promise, signal).finally(() => waiters.delete(resolve));
 }
 
@@ -68,8 +68,8 @@ function startLookup(key: string, { name, family, hints = 0 }: Query): Set<Waite
   const finish: Waiter = answer => {
     running.delete(key);
     const at = performance.now();
-    if (at - began < slowFrom) slow.delete(key);
-    else slow.set(key, { answer, at });
+    if (at - began < slowThresholdMs) slowLookupCache.delete(key);
+    else slowLookupCache.set(key, { answer, at });
     for (const waiter of waiters) waiter(answer);
   };
 
@@ -82,11 +82,11 @@ function startLookup(key: string, { name, family, hints = 0 }: Query): Set<Waite
 }
 
 /**
- * Overtakes the names that hang, with the same lookup in a child process. Only addresses count, because getent does not
- * say whether a name is unknown or its server is silent.
+ * Repeats the lookup in a child process, because lookups that hang may hold all threads. Only addresses count, because
+ * getent does not say whether a name is unknown or its server is silent.
  */
-async function askGetent({ name, family }: Query, waiter: Waiter, signal: AbortSignal): Promise<void> {
-  await systemClock.sleep(threadPatience, signal);
+async function lookUpWithGetent({ name, family }: Query, waiter: Waiter, signal: AbortSignal): Promise<void> {
+  await systemClock.sleep(getentDelayMs, signal);
   const { stdout } = await hostCommands.run(['getent', '--', 'ahosts', name], { timeout: Infinity, signal });
   const addresses = [...new Set(stdout.match(/^\S+/gm))].filter(address => family === 0 || isIP(address) === family);
   if (addresses.length > 0) waiter(addresses);

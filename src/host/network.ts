@@ -21,11 +21,13 @@ import { findAddresses } from './name-lookup.ts';
  * muster tries to connect to at most this many addresses of a host name. A name with more addresses does not stand for
  * a single host.
  */
-const mostAddresses = 16;
+const maxAddresses = 16;
 
 export const hostNetwork: Network = {
   connect: (to, timeout, signal) =>
-    limited(timeout, signal, limit => ('path' in to ? trySocket(to.path, limit) : tryHost(to.host, to.port, limit))),
+    runWithTimeLimit(timeout, signal, limit =>
+      'path' in to ? trySocket(to.path, limit) : tryHost(to.host, to.port, limit),
+    ),
   async knock({ address, port, from, every }, timeout, signal) {
     const { createSocket } = await import('node:dgram');
     const open: Open<never> = finish => {
@@ -46,7 +48,7 @@ export const hostNetwork: Network = {
     };
     return exchange(open, timeout, signal);
   },
-  resolve: (query, timeout, signal) => limited(timeout, signal, limit => resolveName(query, limit)),
+  resolve: (query, timeout, signal) => runWithTimeLimit(timeout, signal, limit => resolveName(query, limit)),
   /**
    * Sends one HTTP or HTTPS request, and follows no redirects. It verifies the server's certificate as the system's own
    * programs, such as curl, do.
@@ -57,16 +59,16 @@ export const hostNetwork: Network = {
     const tls = target.protocol === 'http:' ? undefined : await import('node:tls');
     const { request } = await (tls ? import('node:https') : import('node:http'));
 
-    const own = { 'user-agent': 'muster', accept: '*/*' };
+    const defaultHeaders = { 'user-agent': 'muster', accept: '*/*' };
     // Node's lenient HTTP parser accepts header lines that end in LF alone, as curl does. Lenient parsing is a risk
     // only for programs that forward responses, which muster does not.
-    const options = { agent: false, method, headers: { ...own, ...headers }, insecureHTTPParser: true };
+    const options = { agent: false, method, headers: { ...defaultHeaders, ...headers }, insecureHTTPParser: true };
     using requesting = scope();
     const begin = () =>
       request(target, {
         ...options,
         lookup: lookupUntil(requesting.signal),
-        ...(tls && { secureContext: trusting(tls, ca), checkServerIdentity: checkAsCurl(tls) }),
+        ...(tls && { secureContext: getSecureContext(tls, ca), checkServerIdentity: checkAsCurl(tls) }),
       });
     return await exchange(overHttp(begin, wantsBody), timeout, signal);
   },
@@ -96,7 +98,11 @@ function checkAsCurl(tls: typeof Tls): typeof Tls.checkServerIdentity {
  * Runs the network operation `ask` with a time limit. `ask` gets an AbortSignal that fires at the timeout or on the
  * caller's abort, and must then return. Throws if the caller has aborted.
  */
-async function limited<T>(time: Milliseconds, abort: AbortSignal, ask: (limit: AbortSignal) => Promise<T>): Promise<T> {
+async function runWithTimeLimit<T>(
+  time: Milliseconds,
+  abort: AbortSignal,
+  ask: (limit: AbortSignal) => Promise<T>,
+): Promise<T> {
   abort.throwIfAborted();
   const answer = await ask(AbortSignal.any([abort, AbortSignal.timeout(time)]));
   abort.throwIfAborted();
@@ -110,43 +116,44 @@ async function trySocket(path: string, signal: AbortSignal): Promise<Connection>
   } catch (error) {
     return { open: false, ...(signal.aborted ? noAnswer : failureOf(error)) };
   }
-  return tryOne({ path }, path, signal);
+  return tryAddress({ path }, path, signal);
 }
 
 /** Tries all addresses of a host at once, because a dead address must not use up the time of one that works. */
 async function tryHost(name: string, port: number, signal: AbortSignal): Promise<Connection> {
-  const found = isIP(name.replace(/%.*/, '')) === 0 ? await lookUp(name, 0, signal) : { answers: [name] };
+  const found =
+    isIP(name.replace(/%.*/, '')) === 0 ? await resolveWithSystemResolver(name, 0, signal) : { answers: [name] };
   if ('reason' in found) return { open: false, ...found };
 
   const opened = new AbortController();
   const ending = AbortSignal.any([signal, opened.signal]);
-  const trying = found.answers.slice(0, mostAddresses).map(async host => {
-    const connection = await tryOne({ host, port }, host, ending);
+  const trying = found.answers.slice(0, maxAddresses).map(async host => {
+    const connection = await tryAddress({ host, port }, host, ending);
     if (connection.open) opened.abort();
     return connection;
   });
 
   const tries = await Promise.all(trying);
-  const failures = tries.filter(one => !one.open);
-  return tries.find(one => one.open) ?? { open: false, ...combine(failures, found.answers) };
+  const failures = tries.filter(result => !result.open);
+  return tries.find(result => result.open) ?? { open: false, ...combineFailures(failures, found.answers) };
 }
 
-function combine(failures: readonly NetworkFailure[], addresses: readonly string[]): NetworkFailure {
+function combineFailures(failures: readonly NetworkFailure[], addresses: readonly string[]): NetworkFailure {
   const [first = { reason: '' }] = failures;
-  const each = failures.map(({ reason }, i) => `${addresses[i] ?? ''} ${reason}`);
-  const reason = failures.every(({ reason }) => reason === first.reason) ? first.reason : each.join(', ');
+  const perAddress = failures.map(({ reason }, i) => `${addresses[i] ?? ''} ${reason}`);
+  const reason = failures.every(({ reason }) => reason === first.reason) ? first.reason : perAddress.join(', ');
   const codes = failures.map(({ reasonCode }) => reasonCode);
   const isShared = codes.every(code => code === first.reasonCode) || codes.every(isBlind);
   return { reason, reasonCode: isShared ? first.reasonCode : codes.find(code => code === 'refused') };
 }
 
 /** Tries to connect to one address. If the signal ends the attempt, the result is "no answer". */
-async function tryOne(target: NetConnectOpts, address: string, signal: AbortSignal): Promise<Connection> {
+async function tryAddress(target: NetConnectOpts, address: string, signal: AbortSignal): Promise<Connection> {
   const open: Open<'open'> = finish => {
     const socket = connect(target);
-    return socket.once('connect', () => finish(isOwnEcho(socket) ? refused : 'open'));
+    return socket.once('connect', () => finish(isSelfConnected(socket) ? refused : 'open'));
   };
-  const answer = (await askOnce(open, signal).catch(ignoreAbort(signal))) ?? noAnswer;
+  const answer = (await connectOnce(open, signal).catch(ignoreAbort(signal))) ?? noAnswer;
   return answer === 'open' ? { open: true, address } : { open: false, ...answer };
 }
 
@@ -154,7 +161,7 @@ async function tryOne(target: NetConnectOpts, address: string, signal: AbortSign
  * Detects a TCP socket that has connected to itself, which must not count as an open port. That happens if nobody
  * listens on a local port and the kernel picks that same port as the source.
  */
-function isOwnEcho({ localAddress, localPort, remoteAddress, remotePort }: Socket): boolean {
+function isSelfConnected({ localAddress, localPort, remoteAddress, remotePort }: Socket): boolean {
   return localPort !== undefined && localPort === remotePort && localAddress === remoteAddress;
 }
 
@@ -173,14 +180,15 @@ const serverFailures: Readonly<Record<string, NetworkFailure>> = {
  * server. Other record types always go directly to a name server.
  */
 async function resolveName({ name, type, server }: NameQuery, signal: AbortSignal): Promise<NameAnswer> {
-  if (server === undefined && type === undefined) return lookUp(name, 0, signal);
-  if (server === undefined && (type === 'A' || type === 'AAAA')) return lookUp(name, type === 'A' ? 4 : 6, signal);
+  if (server === undefined && type === undefined) return resolveWithSystemResolver(name, 0, signal);
+  if (server === undefined && (type === 'A' || type === 'AAAA'))
+    return resolveWithSystemResolver(name, type === 'A' ? 4 : 6, signal);
 
   const resolver = new Resolver({ timeout: 2000, tries: 3 });
   if (server !== undefined) resolver.setServers([server]);
-  const tries = (type === undefined ? ['A', 'AAAA'] : [type]).map(async (each): Promise<NameAnswer> => {
+  const tries = (type === undefined ? ['A', 'AAAA'] : [type]).map(async (recordType): Promise<NameAnswer> => {
     try {
-      const records = [await resolver.resolve(name, each)].flat();
+      const records = [await resolver.resolve(name, recordType)].flat();
       return { answers: records.map(record => (typeof record === 'string' ? record : JSON.stringify(record))) };
     } catch (error) {
       return serverFailures[codeOf(error)] ?? failureOf(error);
@@ -189,11 +197,15 @@ async function resolveName({ name, type, server }: NameQuery, signal: AbortSigna
 
   const all = (await untilAborted(Promise.all(tries), signal).catch(ignoreAbort(signal))) ?? [silentServer];
   resolver.cancel();
-  const answers = all.flatMap(one => ('answers' in one ? one.answers : []));
-  return answers.length > 0 ? { answers } : (all.find(one => 'reason' in one) ?? { answers });
+  const answers = all.flatMap(result => ('answers' in result ? result.answers : []));
+  return answers.length > 0 ? { answers } : (all.find(result => 'reason' in result) ?? { answers });
 }
 
-export async function lookUp(name: string, family: 0 | 4 | 6, signal: AbortSignal): Promise<NameAnswer> {
+export async function resolveWithSystemResolver(
+  name: string,
+  family: 0 | 4 | 6,
+  signal: AbortSignal,
+): Promise<NameAnswer> {
   try {
     return { answers: await findAddresses({ name, family }, signal) };
   } catch (error) {
@@ -213,7 +225,7 @@ function lookupUntil(signal: AbortSignal): LookupFunction {
   };
 }
 
-const mostBody = 1024 * 1024;
+const maxBodyLength = 1024 * 1024;
 const longestStatusLine = 4096;
 
 /**
@@ -221,7 +233,7 @@ const longestStatusLine = 4096;
  * abort.
  */
 function exchange<T>(open: Open<T>, timeout: Milliseconds, signal: AbortSignal): Promise<T | HttpFailure> {
-  return askOnce(open, signal, timeout).catch((error: unknown) => {
+  return connectOnce(open, signal, timeout).catch((error: unknown) => {
     signal.throwIfAborted();
     return failureOf(error);
   });
@@ -243,8 +255,8 @@ function overHttp(begin: () => ClientRequest, wantsBody: boolean): Open<HttpAnsw
       const answer = (): void => finish({ status: response.statusCode ?? 0, body });
       if (!wantsBody) answer();
       response.setEncoding('utf8').on('data', (text: string) => {
-        body = (body + text).slice(0, mostBody);
-        if (body.length === mostBody) answer();
+        body = (body + text).slice(0, maxBodyLength);
+        if (body.length === maxBodyLength) answer();
       });
       response.on('error', error => finish(failureOf(error)));
       response.on('end', answer);
@@ -290,7 +302,7 @@ function overSocket(socket: string, path: string): Open<HttpAnswer> {
 /** Caches the TLS context with the system's CA certificates, because reading them takes 150 ms. */
 let systemContext: Tls.SecureContext | undefined;
 
-function trusting(tls: typeof Tls, ca: string | undefined): Tls.SecureContext {
+function getSecureContext(tls: typeof Tls, ca: string | undefined): Tls.SecureContext {
   // An intermediate CA certificate in the configured CA file is trusted like a root certificate, as in curl and
   // openssl.
   if (ca !== undefined) return tls.createSecureContext({ ca, allowPartialTrustChain: true });
@@ -328,7 +340,7 @@ const untrusted = { reason: 'its certificate is not signed by a trusted authorit
  * Maps the error codes of the system, of Node and of OpenSSL to the reasons that muster shows, such as "connection
  * refused".
  */
-const known: Readonly<Record<string, HttpFailure>> = {
+const failuresByErrorCode: Readonly<Record<string, HttpFailure>> = {
   ECONNREFUSED: refused,
   ECONNRESET: { reason: 'connection reset' },
   ETIMEDOUT: noAnswer,
@@ -365,7 +377,7 @@ export function failureOf(error: unknown): HttpFailure {
     return { reason: 'asks for a client certificate, which muster does not have' };
   if (/^(EPROTO$|ERR_SSL_)/.test(code)) return { reason: 'does not speak TLS, or no version of it that is still safe' };
   if (code.startsWith('HPE_')) return { reason: 'does not speak HTTP' };
-  return known[code] ?? { reason: messageOf(error) };
+  return failuresByErrorCode[code] ?? { reason: messageOf(error) };
 }
 
 type Open<Answer> = (finish: (answer: Answer | HttpFailure) => void) => NodeJS.EventEmitter & { destroy(): unknown };
@@ -373,7 +385,7 @@ type Open<Answer> = (finish: (answer: Answer | HttpFailure) => void) => NodeJS.E
 /**
  * Opens one connection for one answer, and always closes it. Rejects on abort, and with any error that `open` throws.
  */
-async function askOnce<T>(open: Open<T>, signal: AbortSignal, limit?: Milliseconds): Promise<T | HttpFailure> {
+async function connectOnce<T>(open: Open<T>, signal: AbortSignal, limit?: Milliseconds): Promise<T | HttpFailure> {
   signal.throwIfAborted();
   const { promise, resolve } = Promise.withResolvers<T | HttpFailure>();
   const connection = open(resolve).on('error', error => resolve(failureOf(error)));

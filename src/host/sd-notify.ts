@@ -6,7 +6,7 @@ import { runForExitCode } from './exit-code.ts';
  * The time limit for one call of systemd-notify. systemd normally answers within 10 ms, and a hanging systemd must not
  * hold up muster.
  */
-const notifyLimit = 5000;
+const notifyTimeoutMs = 5000;
 type Notify = (assignments: readonly string[]) => Promise<void>;
 
 /**
@@ -19,7 +19,7 @@ export function notifier(environment: NodeJS.ProcessEnv, program = 'systemd-noti
   delete environment['NOTIFY_SOCKET'];
   if (NOTIFY_SOCKET === undefined || NOTIFY_SOCKET === '') return undefined;
   const env = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', NOTIFY_SOCKET };
-  const options = { cwd: '/', env, stdio: 'ignore', timeout: notifyLimit, killSignal: 'SIGKILL' } as const;
+  const options = { cwd: '/', env, stdio: 'ignore', timeout: notifyTimeoutMs, killSignal: 'SIGKILL' } as const;
   // muster runs systemd-notify, because Node cannot open a Unix datagram socket and systemd 252 has no OpenFile= to
   // pass one. No message is lost: from version 246 on systemd-notify waits until systemd has identified the sender,
   // and before that CAP_SYS_ADMIN lets it send in muster's name.

@@ -17,8 +17,8 @@ const pauses: readonly Milliseconds[] = [2, 8, 40, 150];
 const sigkillBit = 0x100;
 const survivors = new Map<string, readonly string[]>();
 
-export function keyOf(words: readonly string[]): string {
-  return hash('sha256', words.join('\0')).slice(0, 8);
+export function keyOf(parts: readonly string[]): string {
+  return hash('sha256', parts.join('\0')).slice(0, 8);
 }
 
 export function unitPrefix(key: string): string {
@@ -35,7 +35,7 @@ export function hasStuckProcess(key: string): boolean {
   survivors.delete(key);
   return slices.some(slice => {
     const units = list(slice).filter(name => name.startsWith(unitPrefix(key)));
-    return units.flatMap(unit => processesOf(`${slice}/${unit}`)).some(isStuck);
+    return units.flatMap(unit => listCgroupProcesses(`${slice}/${unit}`)).some(isStuck);
   });
 }
 
@@ -46,7 +46,7 @@ export async function findSurvivors(key: string, group: number): Promise<string[
     await sleep(pause);
   }
 
-  const pids = list('/proc').filter(name => /^\d+$/.test(name) && groupOf(name) === group && isStuck(name));
+  const pids = list('/proc').filter(name => /^\d+$/.test(name) && readProcessGroup(name) === group && isStuck(name));
   if (pids.length > 0) survivors.set(key, [...(survivors.get(key) ?? []), ...pids]);
   return pids;
 }
@@ -60,14 +60,17 @@ export const keyVariable = 'MUSTER_TOOL_KEY';
  */
 export function killOrphanedTools(): Map<number, string> {
   const keys = new Map<number, string>();
-  const pids = slices.flatMap(slice => processesOf(`${slice}/${bootUnit}`));
+  const pids = slices.flatMap(slice => listCgroupProcesses(`${slice}/${bootUnit}`));
   if (!pids.includes(String(process.pid))) return keys;
 
   for (const pid of pids) {
     if (!/^Name:\s+(timeout|stat|readlink|find|dd)$/m.test(read(`/proc/${pid}/status`))) continue;
     const [, key] = new RegExp(`${keyVariable}=(\\w+)`).exec(read(`/proc/${pid}/environ`)) ?? [];
-    const group = groupOf(pid);
-    if (key !== undefined && group > 1 && signalGroup(group, 'SIGKILL')) keys.set(group, key);
+    const group = readProcessGroup(pid);
+    if (key !== undefined && group > 1) {
+      const wasKilled = signalGroup(group, 'SIGKILL');
+      if (wasKilled) keys.set(group, key);
+    }
   }
   return keys;
 }
@@ -77,8 +80,8 @@ export function canMakeScope(): boolean {
 }
 
 /**
- * Returns the command that moves processes to a scope of their own. In muster.service they would delay its next attempt
- * by minutes, because systemd waits for them. Without default dependencies, a shutdown does not wait for the scope.
+ * Returns the command that moves processes to a scope of their own. In muster.service they would delay its restart by
+ * minutes, because systemd waits for them. Without default dependencies, a shutdown does not wait for the scope.
  */
 export function scopeArgv(key: string, pids: readonly string[]): string[] {
   const manager = ['org.freedesktop.systemd1', '/org/freedesktop/systemd1', 'org.freedesktop.systemd1.Manager'];
@@ -102,11 +105,11 @@ function isStuck(pid: string): boolean {
 }
 
 /** Reads `status` and not `stat`, which waits for a process that hangs in execve. */
-function groupOf(pid: string): number {
+function readProcessGroup(pid: string): number {
   return Number(/^NSpgid:\s+(\d+)/m.exec(read(`/proc/${pid}/status`))?.[1]);
 }
 
-function processesOf(cgroup: string): string[] {
+function listCgroupProcesses(cgroup: string): string[] {
   return read(`${cgroup}/cgroup.procs`).match(/\d+/g) ?? [];
 }
 

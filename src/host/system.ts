@@ -38,9 +38,9 @@ export function createSystem(version: string) {
   return {
     host: { clock: systemClock, commands: hostCommands, files: hostFiles, network: hostNetwork, random: Math.random },
     // The D-Bus code loads on first use, because --help and --version do not need it.
-    connect: async (bus: 'system' | 'user', patience: Patience) => {
+    connect: async (bus: 'system' | 'user', timeouts: Patience) => {
       const { connectSystemd } = await import('../systemd/dbus-systemd.ts');
-      return connectSystemd({ bus, patience });
+      return connectSystemd({ bus, patience: timeouts });
     },
     identity: () => ({
       host: hostname(),
@@ -51,18 +51,18 @@ export function createSystem(version: string) {
     }),
     userId: process.getuid?.() ?? -1,
     absolute: (path: string) => resolve(path),
-    folders: (bus: 'system' | 'user') => folders(bus, env),
+    folders: (bus: 'system' | 'user') => resolveStateFolders(bus, env),
     lock: acquireLock,
     tellConsole,
     // muster sends sd_notify messages only if systemd started it. From a shell it may have inherited the NOTIFY_SOCKET
     // of another service, and would then speak in that service's name.
     notify: isService ? notify : undefined,
     giveSign,
-    program: runningProgram,
+    program: findRunningProgram,
     runChecksInChild: runChildMuster,
-    refuseSuspend(refused: () => void) {
-      process.on('SIGTSTP', refused);
-      return () => void process.off('SIGTSTP', refused);
+    refuseSuspend(onRefused: () => void) {
+      process.on('SIGTSTP', onRefused);
+      return () => void process.off('SIGTSTP', onRefused);
     },
     stopOnSignals(stop: Stoppable, onHangup?: () => void) {
       process.on('SIGINT', () => stop.request('SIGINT'));
@@ -74,7 +74,7 @@ export function createSystem(version: string) {
   };
 }
 
-function folders(bus: 'system' | 'user', env: NodeJS.ProcessEnv): { runtime: string; boots: string } {
+function resolveStateFolders(bus: 'system' | 'user', env: NodeJS.ProcessEnv): { runtime: string; boots: string } {
   if (bus === 'system') return { runtime: '/run/muster', boots: '/var/lib/muster/boots' };
   const state = env['XDG_STATE_HOME'] ?? `${env['HOME'] ?? '/'}/.local/state`;
   const runtime = env['XDG_RUNTIME_DIR'] ?? `${state}/run`;
@@ -92,17 +92,17 @@ async function tellConsole(line: string): Promise<void> {
   await writeFile('/dev/console', `${printable(line)}\r\n`, { flag }).catch(logError);
 }
 
-let signs = 0;
+let heartbeatCount = 0;
 
 /**
  * Writes muster's heartbeat file under /run, which shows that muster is still alive. The write is synchronous, so that
- * no sign can overtake the last one.
+ * no heartbeat can overtake the last one.
  */
-function giveSign(sign: Sign, invocationId = process.env['INVOCATION_ID'] ?? ''): void {
-  const unfinished = `${lifePath}.${process.pid}`;
+function giveSign(status: Sign, invocationId = process.env['INVOCATION_ID'] ?? ''): void {
+  const temporaryPath = `${lifePath}.${process.pid}`;
   try {
-    writeFileSync(unfinished, signLine(sign, ++signs, invocationId));
-    renameSync(unfinished, lifePath);
+    writeFileSync(temporaryPath, signLine(status, ++heartbeatCount, invocationId));
+    renameSync(temporaryPath, lifePath);
   } catch (error) {
     // If the heartbeat file cannot be written, muster counts as dead, and systemd starts the cluster without it.
     logError(error);
@@ -113,7 +113,7 @@ function giveSign(sign: Sign, invocationId = process.env['INVOCATION_ID'] ?? '')
  * Returns how this muster runs (as a single executable, as a bundle under Node, or from source), with the paths of the
  * executable or bundle.
  */
-function runningProgram(): Program {
+function findRunningProgram(): Program {
   const { execPath, argv } = process;
   if (isSea()) return { form: 'executable', executable: execPath };
   const [, script] = argv;

@@ -7,7 +7,7 @@ import type { CommandResult } from '../ports.ts';
 
 /** The shell begins its own error messages with this name, which sets them apart from those of the program. */
 const shellName = 'muster-exec';
-const complaint = new RegExp(`^${shellName}: .*`, 'm');
+const shellErrorPattern = new RegExp(`^${shellName}: .*`, 'm');
 /** The exit statuses of a POSIX shell for a program that it cannot start. */
 const notExecuted = 126;
 const notFound = 127;
@@ -34,12 +34,12 @@ export function throughShell(argv: readonly string[], environment: Readonly<Reco
 export function withStartProblem(result: CommandResult): CommandResult {
   const { exitCode, stderr } = result;
   if (exitCode !== notExecuted && exitCode !== notFound) return result;
-  const [message] = complaint.exec(stderr) ?? [];
+  const [message] = shellErrorPattern.exec(stderr) ?? [];
   if (message === undefined) return result;
-  return { ...result, exitCode: undefined, stderr: '', spawnError: errorCodeOf(message, exitCode) };
+  return { ...result, exitCode: undefined, stderr: '', spawnError: parseErrorCode(message, exitCode) };
 }
 
-function errorCodeOf(message: string, exitCode: number): string {
+function parseErrorCode(message: string, exitCode: number): string {
   if (/(Permission denied|Is a directory)$/i.test(message)) return 'EACCES';
   if (exitCode === notFound || /(No such file or directory|Not a directory)$/.test(message)) return 'ENOENT';
   return 'ENOEXEC';

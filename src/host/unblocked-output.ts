@@ -8,7 +8,7 @@ import { codeOf } from './error-code.ts';
  * The most bytes that muster buffers while a terminal or pipe does not read, enough for half an hour of its progress
  * display. Further writes are dropped whole.
  */
-const mostHeld = 1024 * 1024;
+const maxBufferedBytes = 1024 * 1024;
 const retryDelay = 50;
 
 export interface Output {
@@ -24,28 +24,28 @@ export interface Output {
  * blocks, and for a socket, which cannot be reopened.
  */
 export function unblockedOutput(descriptor: number): Output | undefined {
-  const opened = openAgain(descriptor);
+  const opened = reopenNonBlocking(descriptor);
   if (opened === undefined) return undefined;
-  const held: Buffer[] = [];
+  const buffered: Buffer[] = [];
   let bytes = 0;
   let flushed = Promise.resolve();
 
   const flush = async (): Promise<void> => {
-    for (let piece = held.shift(); piece; piece = held.shift()) {
-      const written = writeSome(opened, piece);
+    for (let chunk = buffered.shift(); chunk; chunk = buffered.shift()) {
+      const written = writeSome(opened, chunk);
       bytes -= written;
-      if (written === piece.length) continue;
-      held.unshift(piece.subarray(written));
+      if (written === chunk.length) continue;
+      buffered.unshift(chunk.subarray(written));
       await sleep(retryDelay);
     }
   };
 
   return {
     write(text) {
-      if (text === '' || bytes > mostHeld) return;
-      held.push(Buffer.from(text));
+      if (text === '' || bytes > maxBufferedBytes) return;
+      buffered.push(Buffer.from(text));
       bytes += Buffer.byteLength(text);
-      if (held.length === 1) flushed = flush();
+      if (buffered.length === 1) flushed = flush();
     },
     drained: () => flushed,
   };
@@ -55,7 +55,7 @@ export function unblockedOutput(descriptor: number): Output | undefined {
  * Reopens a terminal or pipe through /proc/self/fd with O_NONBLOCK. Setting that flag on the inherited descriptor would
  * also affect the shell and other programs that share it.
  */
-function openAgain(descriptor: number): number | undefined {
+function reopenNonBlocking(descriptor: number): number | undefined {
   try {
     if (!isatty(descriptor) && !fstatSync(descriptor).isFIFO()) return undefined;
     const { O_WRONLY, O_NONBLOCK, O_NOCTTY } = constants;
@@ -74,10 +74,10 @@ function openAgain(descriptor: number): number | undefined {
  * Writes as much as the terminal or pipe takes now, and returns the number of bytes. If the reader is gone, all bytes
  * count as written, so muster does not retry.
  */
-function writeSome(descriptor: number, piece: Buffer): number {
+function writeSome(descriptor: number, chunk: Buffer): number {
   try {
-    return writeSync(descriptor, piece);
+    return writeSync(descriptor, chunk);
   } catch (error) {
-    return codeOf(error) === 'EAGAIN' ? 0 : piece.length;
+    return codeOf(error) === 'EAGAIN' ? 0 : chunk.length;
   }
 }

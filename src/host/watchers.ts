@@ -29,20 +29,20 @@ export function createPathWatcher(mounts: MountWatcher, pollInterval = 2000): Fi
     const isAborted = () => signal.aborted;
     const watchers = new Map<string, FSWatcher>();
     /**
-     * Records which inotify watches the watched path needs now (`keys`), so that the others can be closed. `isSilent`
+     * Records which inotify watches the watched path needs now (`keys`), so that the others can be closed. `needsPolling`
      * is true if inotify may miss a change, as on NFS, so muster must also poll.
      */
-    let way = { keys: new Set<string>(), isSilent: false };
+    let needed = { keys: new Set<string>(), needsPolling: false };
     let timer: NodeJS.Timeout | undefined;
 
-    const walk = oneAtATime(async () => {
+    const renewWatches = oneAtATime(async () => {
       clearTimeout(timer);
       if (isAborted()) return;
-      way = { keys: new Set(), isSilent: false };
-      await followPath(path, step).catch(pollAfterError);
+      needed = { keys: new Set(), needsPolling: false };
+      await followPath(path, watchComponent).catch(pollAfterError);
       closeUnused();
       if (isAborted()) return;
-      if (way.isSilent) timer = setTimeout(walk, pollInterval);
+      if (needed.needsPolling) timer = setTimeout(renewWatches, pollInterval);
       // The path may have changed before all inotify watches were in place, so muster tells the caller to check it now.
       changed();
     });
@@ -51,37 +51,37 @@ export function createPathWatcher(mounts: MountWatcher, pollInterval = 2000): Fi
      * Handles one component of the watched path, and returns its target if it is a link. It watches the parent folder
      * before it reads the entry, so that no change is missed.
      */
-    async function step(next: string): Promise<string> {
+    async function watchComponent(next: string): Promise<string> {
       // inotify misses what other machines write, and to set a watch on a dead server would block the event loop.
       if (mountOf(next).backing === 'remote') {
-        way.isSilent = true;
+        needed.needsPolling = true;
         return '';
       }
-      await arm(dirname(next), basename(next)).catch(pollAfterError);
+      await addWatch(dirname(next), basename(next)).catch(pollAfterError);
       return linkTarget(next);
     }
 
-    async function arm(folder: string, name: string): Promise<void> {
+    async function addWatch(folder: string, name: string): Promise<void> {
       const { ino } = await accessResolved(stat, folder);
       const mount = mountOf(folder);
       // muster identifies an inotify watch by the folder's inode and path, because a folder that was replaced or
       // mounted over needs a new watch.
       const key = `${mount.id}:${ino}:${folder}:${name}`;
-      way.keys.add(key);
-      const isSilent = mount.backing === 'remote' || kernelTypes.has(mount.type);
-      way.isSilent ||= isSilent || mayBeShared(mount);
-      if (isSilent || isAborted() || watchers.has(key)) return;
-      const watcher = watchFolder(folder, (_event, about) => {
-        if (about === basename(folder)) {
+      needed.keys.add(key);
+      const needsPolling = mount.backing === 'remote' || kernelTypes.has(mount.type);
+      needed.needsPolling ||= needsPolling || mayBeShared(mount);
+      if (needsPolling || isAborted() || watchers.has(key)) return;
+      const watcher = watchFolder(folder, (_event, changedName) => {
+        if (changedName === basename(folder)) {
           // The watched folder itself was moved or removed, so muster drops its inotify watch. A new folder there may
           // get the same inode, and would otherwise look watched already.
           watcher.close();
           if (watchers.get(key) === watcher) watchers.delete(key);
-        } else if (about !== null && about !== name && name !== '*') return;
-        walk();
+        } else if (changedName !== null && changedName !== name && name !== '*') return;
+        renewWatches();
       });
       watchers.set(key, watcher);
-      watcher.on('error', walk);
+      watcher.on('error', renewWatches);
     }
 
     /**
@@ -89,22 +89,22 @@ export function createPathWatcher(mounts: MountWatcher, pollInterval = 2000): Fi
      * watches are available again (ENOSPC).
      */
     function pollAfterError(error: unknown): void {
-      way.isSilent ||= !isAbsence(error);
+      needed.needsPolling ||= !isAbsence(error);
     }
 
     function closeUnused(): void {
       clearTimeout(timer);
       for (const [key, watcher] of watchers) {
-        if (way.keys.has(key) && !isAborted()) continue;
+        if (needed.keys.has(key) && !isAborted()) continue;
         watcher.close();
         watchers.delete(key);
       }
     }
 
     if (isAborted()) return;
-    mounts.listen(walk, signal);
+    mounts.listen(renewWatches, signal);
     signal.addEventListener('abort', closeUnused, { once: true });
-    walk();
+    renewWatches();
   };
 }
 
@@ -117,17 +117,19 @@ const notifyAnywayAfter = [1000, 4000];
  * If findmnt is missing or dies, muster starts it again after this time, and checks the paths as if a mount had
  * changed.
  */
-const startAgainAfter = 2000;
+const restartDelayMs = 2000;
 
 type MountWatcher = { readonly listen: Files['watchMounts'] };
-type Needed = Pick<Ports, 'clock' | 'commands'>;
+type MountWatcherPorts = Pick<Ports, 'clock' | 'commands'>;
 
 /**
  * Returns a watcher of mounts, because inotify does not report a mount over a watched folder. It runs `findmnt --poll`,
  * because Node itself cannot wait for POLLPRI on /proc/self/mountinfo. One findmnt serves all listeners, and ends with
  * the last.
  */
-export function createMountWatcher(ports: Needed = { clock: systemClock, commands: hostCommands }): MountWatcher {
+export function createMountWatcher(
+  ports: MountWatcherPorts = { clock: systemClock, commands: hostCommands },
+): MountWatcher {
   const listeners = new Set<() => void>();
   const notify = (): void => {
     forgetMounts();
@@ -153,7 +155,11 @@ export function createMountWatcher(ports: Needed = { clock: systemClock, command
   };
 }
 
-async function followMounts({ clock, commands }: Needed, notify: () => void, signal: AbortSignal): Promise<void> {
+async function followMounts(
+  { clock, commands }: MountWatcherPorts,
+  notify: () => void,
+  signal: AbortSignal,
+): Promise<void> {
   // Inside muster.service, findmnt reads the mount table of process 1 and not its own. A drop-in with ReadWritePaths=
   // would give muster a separate mount namespace, in which a remount on the host is invisible.
   const table = isInSandbox() ? ['--tab-file=/proc/1/mountinfo'] : [];
@@ -162,15 +168,15 @@ async function followMounts({ clock, commands }: Needed, notify: () => void, sig
   };
 
   while (!signal.aborted) {
-    const over = new AbortController();
-    void notifyAnyway(AbortSignal.any([signal, over.signal]));
+    const findmntEnded = new AbortController();
+    void notifyAnyway(AbortSignal.any([signal, findmntEnded.signal]));
     await commands.follow(
       ['findmnt', '--poll', ...table, '--noheadings', '--raw', '--output', 'TARGET'],
       notify,
       signal,
     );
-    over.abort();
-    await clock.sleep(startAgainAfter, signal);
+    findmntEnded.abort();
+    await clock.sleep(restartDelayMs, signal);
     notify();
   }
 }

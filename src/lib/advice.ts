@@ -1,7 +1,6 @@
 /**
- * Splits muster's advice to the administrator into steps, each with an explanation and shell commands. JSON and stored
- * reports hold the advice as one text, such as `what to do: command; another command; what to do next`. A command
- * extends to the next semicolon.
+ * Splits a remedy into steps, each with an explanation and shell commands. JSON and stored reports hold the remedy as
+ * one text, such as `what to do: command; another command; what to do next`. A command extends to the next semicolon.
  */
 import { splitQuotedWords } from './quoted-words.ts';
 
@@ -23,7 +22,7 @@ const programs = [
   String.raw`ls|df|du|mv|cp|rm|mkdir|touch|chmod|chown|groupadd|sed|grep|sha256sum|ldd|iconv|ps|pgrep|pkill|fuser|modprobe|man`,
 ].join('|');
 /**
- * Program names that also occur as ordinary words in advice, such as `find` and `mount`. They count as a command only
+ * Program names that also occur as ordinary words in a remedy, such as `find` and `mount`. They count as a command only
  * before an option, a path, a number or a placeholder.
  */
 const programsOrWords = 'corosync|pacemakerd|sbd|multipath|install|find|free|kill|mount|ping|head|watch|less';
@@ -38,12 +37,12 @@ const command = new RegExp(String.raw`^${commandStart}(?:${inQuotes}|(?!; ).)*`,
 const sentenceMarks =
   /, |: (?![/|])| (?:is|are|was|has|did|does|cannot|could|would|and|or|the|this|its|which|still|only|for|with) /;
 
-export function stepsOf(advice: string): AdviceStep[] {
+export function stepsOf(remedy: string): AdviceStep[] {
   const steps: AdviceStep[] = [];
-  let rest = advice;
+  let rest = remedy;
   while (rest !== '') {
     const found = leadingCommand(rest);
-    const part = found ?? leadingWords(rest);
+    const part = found ?? leadingProse(rest);
     rest = rest.slice(part.length + '; '.length);
 
     if (found === undefined) steps.push({ text: part, commands: [] });
@@ -63,10 +62,10 @@ function leadingCommand(text: string): string | undefined {
 }
 
 /**
- * Returns the prose at the start of an advice text, up to a semicolon or to the colon before a command. Punctuation in
+ * Returns the prose at the start of a remedy, up to a semicolon or to the colon before a command. Punctuation in
  * backticks or parentheses is ignored.
  */
-function leadingWords(text: string): string {
+function leadingProse(text: string): string {
   for (const { 0: mark, index } of text.matchAll(/`[^`]*`|\([^()]*\)|; |: /g)) {
     const isEnd = mark === '; ' || (mark === ': ' && leadingCommand(text.slice(index + mark.length)) !== undefined);
     if (isEnd) return text.slice(0, index);
@@ -74,8 +73,8 @@ function leadingWords(text: string): string {
   return text;
 }
 
-export function hasCommand(advice: string): boolean {
-  return stepsOf(advice).some(({ commands }) => commands.length > 0);
+export function hasCommand(remedy: string): boolean {
+  return stepsOf(remedy).some(({ commands }) => commands.length > 0);
 }
 
 /**
@@ -91,7 +90,7 @@ export function shellWords(line: string): string[] {
   return splitQuotedWords(line, 'shell');
 }
 
-const adviceKeys = ['advice', 'remedy', 'hint'];
+const remedyKeys = ['advice', 'remedy', 'hint'];
 
 /**
  * Returns a copy of a JSON document that adds `steps` beside each `advice`, `remedy` or `hint`. `steps` is that text
@@ -103,7 +102,7 @@ export function withSteps(value: unknown): unknown {
 
   const entries = Object.entries(value).flatMap(([key, inner]: [string, unknown]): [string, unknown][] => {
     if (key === 'events') return [[key, inner]];
-    if (!adviceKeys.includes(key) || typeof inner !== 'string') return [[key, withSteps(inner)]];
+    if (!remedyKeys.includes(key) || typeof inner !== 'string') return [[key, withSteps(inner)]];
     return [
       [key, inner],
       ['steps', stepsOf(inner)],

@@ -12,12 +12,12 @@ interface Sleeper {
 const settled = new Error('settled');
 
 /**
- * Resolves like `promise`, or with `timedOut` if `limit` passes first. Rejects if `signal` aborts first. Leaves no
+ * Resolves like `promise`, or with `timedOut` if `timeoutMs` passes first. Rejects if `signal` aborts first. Leaves no
  * timer and no listener behind.
  */
 export async function within<T>(
   promise: Promise<T>,
-  limit: Milliseconds,
+  timeoutMs: Milliseconds,
   clock: Sleeper,
   signal: AbortSignal,
 ): Promise<T | typeof timedOut> {
@@ -31,26 +31,26 @@ export async function within<T>(
   signal.addEventListener('abort', onAbort, { once: true });
 
   const never = () => new Promise<never>(() => undefined);
-  const late = Number.isFinite(limit)
-    ? clock.sleep(limit, timer.signal).then<typeof timedOut>(() => timedOut, never)
+  const timeout = Number.isFinite(timeoutMs)
+    ? clock.sleep(timeoutMs, timer.signal).then<typeof timedOut>(() => timedOut, never)
     : never();
 
   try {
-    return await Promise.race([promise, aborted.promise, late]);
+    return await Promise.race([promise, aborted.promise, timeout]);
   } finally {
     signal.removeEventListener('abort', onAbort);
     timer.abort(settled);
   }
 }
 
-/** Like `within`, but `limit` counts from the latest progress, so that slow work is not taken for work that hangs. */
+/** Like `within`, but `timeoutMs` counts from the latest progress, so that slow work is not taken for work that hangs. */
 export async function unlessStalled<T>(
   promise: Promise<T>,
-  { limit, progressAt }: { readonly limit: Milliseconds; readonly progressAt: () => Milliseconds },
+  { limit: timeoutMs, progressAt }: { readonly limit: Milliseconds; readonly progressAt: () => Milliseconds },
   clock: Sleeper & { now(): Milliseconds },
   signal: AbortSignal,
 ): Promise<T | typeof timedOut> {
-  for (let remaining = limit; remaining > 0; remaining = Math.floor(progressAt() + limit - clock.now())) {
+  for (let remaining = timeoutMs; remaining > 0; remaining = Math.floor(progressAt() + timeoutMs - clock.now())) {
     const result = await within(promise, remaining, clock, signal);
     if (result !== timedOut) return result;
   }
@@ -86,12 +86,12 @@ export function oneAtATime(work: () => Promise<void>): OneAtATime {
     }
   };
 
-  const demand = () => {
+  const trigger = () => {
     if (!state.wanted) latestCall = Promise.withResolvers();
     state.wanted = true;
     if (!state.running) current = run();
   };
-  return Object.assign(demand, { served: () => Promise.race([current, latestCall.promise]) });
+  return Object.assign(trigger, { served: () => Promise.race([current, latestCall.promise]) });
 }
 
 /**

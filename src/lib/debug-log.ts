@@ -5,14 +5,14 @@
 import { redact } from './redact.ts';
 import { printable } from './terminal-text.ts';
 
-export interface DebugOutput {
+interface DebugOutput {
   readonly write: (line: string) => void;
   /** Milliseconds on a monotonic clock. */
   readonly now: () => number;
 }
 
-const longestLine = 2000;
-const mostFrames = 6;
+const maxLineLength = 2000;
+const maxFrames = 6;
 let output: DebugOutput | undefined;
 
 export function setDebugOutput(next: DebugOutput | undefined): void {
@@ -25,7 +25,7 @@ export function isDebugLogOn(): boolean {
 
 /** Takes a function, so that a log that is off costs no text. */
 export function debug(message: () => string): void {
-  output?.write(printable(redact(message()).slice(0, longestLine)));
+  output?.write(printable(redact(message()).slice(0, maxLineLength)));
 }
 
 /** Returns a function that logs the result of an operation, with the time since this call. */
@@ -55,7 +55,7 @@ function describeError(error: unknown): string {
   if (!(error instanceof Error)) return `a thrown ${typeof error}`;
   const code = 'code' in error && typeof error.code === 'string' ? error.code : '';
   const message = mayQuoteInput(error, code) ? code || '(its text is hidden)' : error.message;
-  return [`${error.name}: ${message}`, ...framesOf(error)].join(' | ');
+  return [`${error.name}: ${message}`, ...extractStackFrames(error)].join(' | ');
 }
 
 /** Parsers, libraries and Node's checks of arguments quote their input, which may come from a private file. */
@@ -66,8 +66,8 @@ function mayQuoteInput(error: Error, code: string): boolean {
 }
 
 /** The stack begins with the message, whose lines could look like frames. */
-function framesOf({ stack = '', message }: Error): string[] {
+function extractStackFrames({ stack = '', message }: Error): string[] {
   const start = stack.indexOf(message);
   if (start < 0) return [];
-  return (stack.slice(start + message.length).match(/(?<=^ {4})at .*/gm) ?? []).slice(0, mostFrames);
+  return (stack.slice(start + message.length).match(/(?<=^ {4})at .*/gm) ?? []).slice(0, maxFrames);
 }

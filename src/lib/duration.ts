@@ -7,7 +7,7 @@ const units: Readonly<Record<string, Milliseconds>> = { ms: 1, s: 1000, min: 60_
  * The unit words of systemd.time(7) and some plurals. Months and years are left out, because `5M` may be meant as
  * minutes.
  */
-const wordsByLength: readonly (readonly [Milliseconds, string])[] = [
+const unitNames: readonly (readonly [Milliseconds, string])[] = [
   [0.001, 'usec us µs'],
   [1, 'milliseconds millisecond msecs msec ms'],
   [1000, 'seconds second secs sec s'],
@@ -16,10 +16,10 @@ const wordsByLength: readonly (readonly [Milliseconds, string])[] = [
   [86_400_000, 'days day d'],
   [604_800_000, 'weeks week w'],
 ];
-const lengthOf = new Map(wordsByLength.flatMap(([length, words]) => words.split(' ').map(word => [word, length])));
+const msByUnitName = new Map(unitNames.flatMap(([length, words]) => words.split(' ').map(word => [word, length])));
 
 const amount = String.raw`\d{1,9}(?:\.\d{1,3})?`;
-const part = `(${amount}) ?(${[...lengthOf.keys()].join('|')})`;
+const part = `(${amount}) ?(${[...msByUnitName.keys()].join('|')})`;
 
 export const durationPattern = new RegExp(`^(?:${amount}|${part}(?: ?${part}){0,6})$`);
 
@@ -28,9 +28,9 @@ export function parseDuration(text: string): Milliseconds | undefined {
   if (!durationPattern.test(text)) return undefined;
   const parts = Array.from(
     text.matchAll(/([\d.]+) ?([^\d ]*)/g),
-    ([, number, word = '']) => Number(number) * (lengthOf.get(word) ?? 1000),
+    ([, number, word = '']) => Number(number) * (msByUnitName.get(word) ?? 1000),
   );
-  return Math.round(parts.reduce((sum, one) => sum + one));
+  return Math.round(parts.reduce((sum, duration) => sum + duration));
 }
 
 /** Prints as systemd does: `0`, `350ms`, `1.2s`, `45s`, `1min 30s`, `2h 5min`. */

@@ -91,17 +91,17 @@ export type Ways = Map<string, readonly string[]>;
 export async function walk(
   starts: readonly string[],
   next: (units: readonly string[]) => Promise<readonly (readonly string[])[]>,
-  enough?: (ways: Ways) => boolean,
+  isDone?: (paths: Ways) => boolean,
 ): Promise<Ways> {
-  const ways: Ways = new Map(starts.map(start => [start, [start]]));
-  let level = [...ways];
-  while (level.length > 0 && !enough?.(ways)) {
-    const beyond = await next(level.map(([unit]) => unit));
-    const known = ways.size;
-    for (const [i, [, way]] of level.entries()) {
-      for (const name of beyond[i] ?? []) if (!ways.has(name)) ways.set(name, [...way, name]);
+  const paths: Ways = new Map(starts.map(start => [start, [start]]));
+  let level = [...paths];
+  while (level.length > 0 && !isDone?.(paths)) {
+    const neighbours = await next(level.map(([unit]) => unit));
+    const known = paths.size;
+    for (const [i, [, path]] of level.entries()) {
+      for (const name of neighbours[i] ?? []) if (!paths.has(name)) paths.set(name, [...path, name]);
     }
-    level = [...ways].slice(known);
+    level = [...paths].slice(known);
   }
-  return ways;
+  return paths;
 }

@@ -10,19 +10,19 @@ export function canonicalAddress(text: string): string | undefined {
 }
 
 /** Returns the network of an address, both in canonical form: `10.9.0.5` and 24 give `10.9.0.0`. */
-export function networkAddress(address: string, length: number): string {
-  const isSix = address.includes(':');
-  const bits = isSix ? 16 : 8;
-  const groups = (isSix ? groupsOf(address) : address.split('.').map(Number)).map((group, i) => {
-    const hostBits = Math.max(0, bits * (i + 1) - length);
+export function networkAddress(address: string, prefixLength: number): string {
+  const isIpv6 = address.includes(':');
+  const bits = isIpv6 ? 16 : 8;
+  const groups = (isIpv6 ? parseIpv6Groups(address) : address.split('.').map(Number)).map((group, i) => {
+    const hostBits = Math.max(0, bits * (i + 1) - prefixLength);
     return group - (group % 2 ** hostBits);
   });
-  if (!isSix) return groups.join('.');
+  if (!isIpv6) return groups.join('.');
   const text = groups.map(group => group.toString(16)).join(':');
   return canonicalAddress(text) ?? text;
 }
 
-function groupsOf(address: string): number[] {
+function parseIpv6Groups(address: string): number[] {
   const [left = [], right = []] = address.split('::').map(part => (part === '' ? [] : part.split(':')));
   const zeros = Array.from({ length: 8 - left.length - right.length }, () => '0');
   return [...left, ...zeros, ...right].map(group => parseInt(group, 16));

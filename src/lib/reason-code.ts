@@ -34,7 +34,7 @@ export type NetworkReasonCode =
   | 'name-server-failed';
 
 /** The reasons why a node is not a working member of its cluster. */
-export type ClusterReasonCode =
+type ClusterReasonCode =
   /** corosync rejects what corosync.conf says. */
   | 'conf-mistake'
   /** corosync misses corosync.conf, its key or a folder, which may be on late storage. */

@@ -81,18 +81,18 @@ const header = /^(?:(?:proxy-)?authorization|(?:set-)?cookie|x-[\w-]*(?:key|toke
  * each argument ends.
  */
 export function redactWords(words: readonly string[], mask: Mask = hidden): readonly string[] {
-  const own = shortOptions.filter(([program]) =>
+  const programOptions = shortOptions.filter(([program]) =>
     words.some(word => program.test(word.slice(word.lastIndexOf('/') + 1))),
   );
-  const attached = own.flatMap(([, options]) => options);
-  const separate = own.flatMap(([, options, onlyAttached]) => (onlyAttached === true ? [] : options));
+  const attached = programOptions.flatMap(([, options]) => options);
+  const separate = programOptions.flatMap(([, options, onlyAttached]) => (onlyAttached === true ? [] : options));
   const hideAfter = (start: string, word: string) => start + mask(word.slice(start.length));
 
   return words.map((word, i) => {
     const before = words[i - 1] ?? '';
     if (separate.includes(before) || (secretOption.test(before) && !word.startsWith('-'))) return mask(word);
 
-    const option = attached.find(each => word.startsWith(each) && word !== each);
+    const option = attached.find(prefix => word.startsWith(prefix) && word !== prefix);
     if (option !== undefined) return hideAfter(option, word);
 
     const user = /^(-u|--user|--proxy-user)$/.test(before) ? /^[^:]*:(?=.)/.exec(word)?.[0] : undefined;

@@ -12,9 +12,9 @@ interface Fault {
    */
   readonly pattern: RegExp;
   /** The description of the fault, such as `is not UTF-8`. It follows "line 3 of FILE" in the message. */
-  readonly is: string;
+  readonly description: string;
   /** Returns the command that fixes `file`, which is quoted already. `bytes` are the bytes of the faulty character, escaped for sed. */
-  readonly mend: (file: string, bytes: string, line: number) => string;
+  readonly fixCommand: (file: string, bytes: string, line: number) => string;
 }
 
 const oddSpaces = '\u00a0\u2000-\u200b\u202f\u3000';
@@ -22,50 +22,54 @@ const recode = (from: string) => (file: string) =>
   `iconv -f ${from} -t UTF-8 ${file} >${file}.new && cat ${file}.new >${file} && rm ${file}.new`;
 const withoutReturns = (file: string) => String.raw`sed -i 's/\r$//' ${file}`;
 
-const utf16: Fault = { pattern: /\0/, is: 'is UTF-16', mend: recode('UTF-16') };
-const mark: Fault = {
+const utf16: Fault = { pattern: /\0/, description: 'is UTF-16', fixCommand: recode('UTF-16') };
+const byteOrderMark: Fault = {
   pattern: /^\ufeff/,
-  is: 'begins with an invisible byte order mark',
-  mend: (file, bytes) => `sed -i '1s/^${bytes}//' ${file}`,
+  description: 'begins with an invisible byte order mark',
+  fixCommand: (file, bytes) => `sed -i '1s/^${bytes}//' ${file}`,
 };
 const oldMac: Fault = {
   pattern: /^[^\r\n]*\r[^\n]*$/,
-  is: 'ends with a carriage return alone, as on an old Mac',
-  mend: file => String.raw`sed -i 's/\r/\n/g' ${file}`,
+  description: 'ends with a carriage return alone, as on an old Mac',
+  fixCommand: file => String.raw`sed -i 's/\r/\n/g' ${file}`,
 };
 const space: Fault = {
   pattern: new RegExp(`^[^#\\n]*?[${oddSpaces}]`, 'm'),
-  is: 'has a character that only looks like a space',
-  mend: (file, bytes) => `sed -i 's/${bytes}/ /g' ${file}`,
+  description: 'has a character that only looks like a space',
+  fixCommand: (file, bytes) => `sed -i 's/${bytes}/ /g' ${file}`,
 };
 const markdown: Fault = {
   pattern: /^[ \t]*```/m,
-  is: 'is Markdown',
-  mend: file => `sed -i '/^[[:blank:]]*\`\`\`/d' ${file}`,
+  description: 'is Markdown',
+  fixCommand: file => `sed -i '/^[[:blank:]]*\`\`\`/d' ${file}`,
 };
 const curlyQuote: Fault = {
   pattern: /^[^#\n]*?=[\u201c-\u201e]/m,
-  is: 'has a curly quote',
-  mend: (file, bytes) => `sed -i 's/${bytes}/"/g' ${file}`,
+  description: 'has a curly quote',
+  fixCommand: (file, bytes) => `sed -i 's/${bytes}/"/g' ${file}`,
 };
 /**
  * Finds bytes that are not UTF-8, as in a file saved as Latin-1. Comment lines are skipped, because such bytes do no
  * harm there.
  */
-const latin1: Fault = { pattern: /^(?![ \t]*[#;])[^\n]*?\ufffd/m, is: 'is not UTF-8', mend: recode('ISO-8859-1') };
+const latin1: Fault = {
+  pattern: /^(?![ \t]*[#;])[^\n]*?\ufffd/m,
+  description: 'is not UTF-8',
+  fixCommand: recode('ISO-8859-1'),
+};
 /**
  * Finds a Windows line end directly after the options or an earlier field of an fstab line, where it becomes part of
  * that field. After the numeric dump and pass fields, it does no harm.
  */
 const returnAfterOptions: Fault = {
   pattern: /^[ \t]*[^#\s]\S*(?:[ \t]+\S+){1,3}[ \t]*\r$/m,
-  is: 'ends with a carriage return',
-  mend: withoutReturns,
+  description: 'ends with a carriage return',
+  fixCommand: withoutReturns,
 };
 const returnAfterBackslash: Fault = {
   pattern: /^[^#\n]*?\\\r$/m,
-  is: 'ends with a carriage return behind the backslash',
-  mend: withoutReturns,
+  description: 'ends with a carriage return behind the backslash',
+  fixCommand: withoutReturns,
 };
 
 /**
@@ -74,8 +78,8 @@ const returnAfterBackslash: Fault = {
  */
 const commentAfterValue: Fault = {
   pattern: /^[ \t]*\w+=(?:"[^"\n]*"|'[^'\n]*'|[^\s"'#]*)[ \t]+#/m,
-  is: 'has a comment behind the value',
-  mend: (file, _, line) => String.raw`sed -i '${line}s/\(.*\)[[:blank:]]#.*/\1/' ${file}`,
+  description: 'has a comment behind the value',
+  fixCommand: (file, _, line) => String.raw`sed -i '${line}s/\(.*\)[[:blank:]]#.*/\1/' ${file}`,
 };
 
 interface Reader {
@@ -94,9 +98,9 @@ interface Reader {
  * muster reads at most this many bytes of corosync.conf, /etc/fstab and similar files. The largest real ones have about
  * 10 KiB.
  */
-const largest = 1024 * 1024;
+const maxFileBytes = 1024 * 1024;
 
-const always = [utf16, mark, oldMac, space];
+const commonFaults = [utf16, byteOrderMark, oldMac, space];
 
 /**
  * Lists configuration files, the program that reads each, and the faults (such as a byte order mark) that make that
@@ -104,18 +108,18 @@ const always = [utf16, mark, oldMac, space];
  * DRBD's come from reading its source.
  */
 const readers: readonly Reader[] = [
-  { files: /^\/etc\/corosync\//, program: 'corosync', misreads: [...always, markdown], refuses: true },
-  { files: /^\/etc\/drbd\.d\//, program: 'drbdadm', misreads: [...always, markdown] },
-  { files: /^\/etc\/fstab$/, program: 'systemd', misreads: [...always, latin1, returnAfterOptions] },
+  { files: /^\/etc\/corosync\//, program: 'corosync', misreads: [...commonFaults, markdown], refuses: true },
+  { files: /^\/etc\/drbd\.d\//, program: 'drbdadm', misreads: [...commonFaults, markdown] },
+  { files: /^\/etc\/fstab$/, program: 'systemd', misreads: [...commonFaults, latin1, returnAfterOptions] },
   {
     files: /^\/etc\/(default|sysconfig)\//,
     program: 'systemd',
-    misreads: [...always, curlyQuote, latin1, returnAfterBackslash, commentAfterValue],
+    misreads: [...commonFaults, curlyQuote, latin1, returnAfterBackslash, commentAfterValue],
   },
-  { files: /^\/etc\/hosts$/, program: 'the resolver', misreads: always },
+  { files: /^\/etc\/hosts$/, program: 'the resolver', misreads: commonFaults },
 ];
 
-export interface Misreading {
+interface EncodingFaultReport {
   readonly message: string;
   readonly remedy: string;
   readonly isRefused: boolean;
@@ -125,17 +129,17 @@ export interface Misreading {
  * Returns the first fault that makes a program misread `file`. `text` is the file decoded as UTF-8, so other encodings
  * show as U+FFFD and NUL.
  */
-export function misreading(file: string, text: string): Misreading | undefined {
+export function misreading(file: string, text: string): EncodingFaultReport | undefined {
   const reader = readers.find(({ files }) => files.test(file));
   if (!reader) return undefined;
-  if (text.length >= largest)
+  if (text.length >= maxFileBytes)
     return {
       message: `${file} is larger than 1 MiB, and muster reads only the beginning`,
       remedy: `this is probably the wrong file; see: head ${shellQuote(file)}`,
       isRefused: false,
     };
 
-  for (const { pattern, is, mend } of reader.misreads) {
+  for (const { pattern, description, fixCommand } of reader.misreads) {
     const found = pattern.exec(text);
     if (!found) continue;
 
@@ -143,8 +147,8 @@ export function misreading(file: string, text: string): Misreading | undefined {
     const line = pattern === oldMac.pattern ? 1 : upTo.split('\n').length;
     const bytes = Buffer.from(upTo.slice(-1)).toString('hex').toUpperCase().replace(/../g, '\\x$&');
     return {
-      message: `line ${line} of ${file} ${is}, which ${reader.program} misreads`,
-      remedy: `correct the file: ${mend(shellQuote(file), bytes, line)}`,
+      message: `line ${line} of ${file} ${description}, which ${reader.program} misreads`,
+      remedy: `correct the file: ${fixCommand(shellQuote(file), bytes, line)}`,
       isRefused: reader.refuses === true,
     };
   }

@@ -22,19 +22,19 @@ export interface SchemaNote {
   readonly values?: Readonly<Record<string, string>>;
 }
 
-const notes = z.registry<SchemaNote>();
+const annotations = z.registry<SchemaNote>();
 
 /**
  * Attaches JSON Schema keywords, such as a description, to a zod schema and returns that schema. A wrapper such as
  * `z.optional` inherits the keywords that it does not set itself.
  */
-export function noted<Schema extends z.core.$ZodType>(schema: Schema, note: SchemaNote): Schema {
-  (notes as { add(schema: z.core.$ZodType, note: SchemaNote): unknown }).add(schema, note);
+export function noted<Schema extends z.core.$ZodType>(schema: Schema, annotation: SchemaNote): Schema {
+  (annotations as { add(schema: z.core.$ZodType, annotation: SchemaNote): unknown }).add(schema, annotation);
   return schema;
 }
 
 export function schemaNoteOf(schema: z.core.$ZodType): SchemaNote | undefined {
-  return notes.get(schema);
+  return annotations.get(schema);
 }
 
 /**
@@ -44,21 +44,21 @@ export function schemaNoteOf(schema: z.core.$ZodType): SchemaNote | undefined {
 export const longestDuration: Milliseconds = 7 * 24 * 3_600_000;
 
 /**
- * Returns the schema of a duration of at least `least`. It reads a text or a number of seconds, and yields
+ * Returns the schema of a duration of at least `minMs`. It reads a text or a number of seconds, and yields
  * milliseconds. Its messages are complete sentences for the user.
  */
-export function duration(least: Milliseconds = 1): z.ZodMiniType<Milliseconds> {
+export function duration(minMs: Milliseconds = 1): z.ZodMiniType<Milliseconds> {
   const text = z.string({ error: 'must be a duration, such as `30s`' });
   const toMilliseconds = z.transform((value: string, context): Milliseconds => {
     const parsed = parseDuration(value);
-    const problem = parsed === undefined ? unreadable(value) : outOfRange(value, parsed, least);
+    const problem = parsed === undefined ? explainUnparsable(value) : explainOutOfRange(value, parsed, minMs);
     if (problem !== undefined) context.issues.push({ code: 'custom', message: problem, input: value });
     return parsed ?? 0;
   });
   return z.pipe(noted(text, { pattern: durationPattern.source, examples: ['30s', '2min'] }), toMilliseconds);
 }
 
-function unreadable(value: string): string {
+function explainUnparsable(value: string): string {
   const shown = value.slice(0, 40);
   const [, months] = /^([\d.]{1,13}) ?M$/.exec(value) ?? [];
   if (months !== undefined) return `\`${shown}\` means months for systemd: for minutes, write \`${months}min\``;
@@ -67,9 +67,9 @@ function unreadable(value: string): string {
   return `\`${shown}\` is not a duration: write a number with a unit (ms, s, min, h or d), such as \`500ms\`, \`30s\` or \`1min 30s\``;
 }
 
-function outOfRange(value: string, parsed: Milliseconds, least: Milliseconds): string | undefined {
-  if (parsed < least)
-    return `\`${value}\` is too short: ${least <= 1 ? 'it must be longer than nothing' : `at least ${formatDuration(least)}`}`;
+function explainOutOfRange(value: string, parsed: Milliseconds, minMs: Milliseconds): string | undefined {
+  if (parsed < minMs)
+    return `\`${value}\` is too short: ${minMs <= 1 ? 'it must be longer than nothing' : `at least ${formatDuration(minMs)}`}`;
   if (parsed > longestDuration) return `\`${value}\` is too long: at most ${formatDuration(longestDuration)}`;
   return undefined;
 }

@@ -10,9 +10,9 @@ export function times(number: number): string {
   return number === 1 ? 'once' : `${number} times`;
 }
 
-/** Joins names as in `a, b and c`. Beyond `most` names, it says only how many more there are. */
-export function joinNames(names: readonly string[], most = names.length): string {
-  if (names.length > most) return shortList(names, most);
+/** Joins names as in `a, b and c`. Beyond `maxNames` names, it says only how many more there are. */
+export function joinNames(names: readonly string[], maxNames = names.length): string {
+  if (names.length > maxNames) return shortList(names, maxNames);
   const last = names.at(-1) ?? '';
   return names.length > 1 ? `${names.slice(0, -1).join(', ')} and ${last}` : last;
 }
@@ -20,10 +20,10 @@ export function joinNames(names: readonly string[], most = names.length): string
 /** A message names at most this many items of a long list. */
 export const mostNamed = 5;
 
-/** Joins names as in `a, b, c`. Beyond `most` names, it says only how many more there are. */
-export function shortList(names: readonly string[], most = 5, separator = ', '): string {
-  const more = names.length - most;
-  return `${names.slice(0, most).join(separator)}${more > 0 ? ` and ${more} more` : ''}`;
+/** Joins names as in `a, b, c`. Beyond `maxNames` names, it says only how many more there are. */
+export function shortList(names: readonly string[], maxNames = 5, separator = ', '): string {
+  const more = names.length - maxNames;
+  return `${names.slice(0, maxNames).join(separator)}${more > 0 ? ` and ${more} more` : ''}`;
 }
 
 /** Returns the message of anything that was thrown, which may be no Error. */

@@ -3,16 +3,16 @@
 export type Value = string | number | boolean | readonly Value[] | { readonly [key: string]: Value };
 
 export function inOneLine(value: Value): string {
-  if (typeof value !== 'object') return word(value);
+  if (typeof value !== 'object') return formatScalar(value);
   if (Array.isArray(value)) return `[${value.map(inOneLine).join(', ')}]`;
-  const pairs = Object.entries(value).map(([key, each]) => `${key}: ${inOneLine(each)}`);
+  const pairs = Object.entries(value).map(([key, inner]) => `${key}: ${inOneLine(inner)}`);
   return `{ ${pairs.join(', ')} }`;
 }
 
 /**
  * Writes a value without quotes if YAML reads it as plain text. Otherwise it uses double quotes, which work as in JSON.
  */
-function word(value: string | number | boolean): string {
+function formatScalar(value: string | number | boolean): string {
   if (typeof value !== 'string') return String(value);
   const plain = /^[A-Za-z/][\w./@-]*$/.test(value) && !/^(true|false|null|yes|no|on|off|y|n)$/i.test(value);
   const isAddress = /^\d+(\.\d+){3}$/.test(value) || /^\d+(ms|s|min|h)$/.test(value);

@@ -5,22 +5,22 @@ import { exitStatus } from './exit-status.ts';
 
 export type MessageCode = keyof typeof messages;
 
-type NamesIn<Words extends string> = Words extends `${string}{${infer Name}}${infer Rest}`
-  ? Name | NamesIn<Rest>
+type PlaceholdersIn<Words extends string> = Words extends `${string}{${infer Name}}${infer Rest}`
+  ? Name | PlaceholdersIn<Rest>
   : never;
-type FactsOf<Code extends MessageCode> = NamesIn<(typeof messages)[Code]['words']>;
+type MessagePlaceholders<Code extends MessageCode> = PlaceholdersIn<(typeof messages)[Code]['words']>;
 
 /** A code, together with the values for all placeholders in its text. */
 export type Message = {
-  [Code in MessageCode]: [FactsOf<Code>] extends [never]
+  [Code in MessageCode]: [MessagePlaceholders<Code>] extends [never]
     ? readonly [code: Code]
-    : readonly [code: Code, facts: Readonly<Record<FactsOf<Code>, string>>];
+    : readonly [code: Code, facts: Readonly<Record<MessagePlaceholders<Code>, string>>];
 }[MessageCode];
 
 /** Returns the text of a message, with the placeholders filled in. */
 export function wordsOf(...[code, facts]: Message): string {
   const known: Readonly<Partial<Record<string, string>>> = facts ?? {};
-  return messages[code].words.replace(/\{(\w+)\}/g, (place, name: string) => known[name] ?? place);
+  return messages[code].words.replace(/\{(\w+)\}/g, (placeholder, name: string) => known[name] ?? placeholder);
 }
 
 /** Returns the text of a message with its code in front, as muster prints it. */

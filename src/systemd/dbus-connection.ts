@@ -34,10 +34,10 @@ export interface SendOptions {
   /**
    * True if systemd may need seconds for this call on a busy machine. Such a call gets four times the usual timeout.
    */
-  readonly isCostly?: boolean;
+  readonly isExpensive?: boolean;
 }
 
-interface Pending extends SendOptions {
+interface PendingCall extends SendOptions {
   readonly call: BusCall;
   readonly settle: (end: CallEnd) => void;
   readonly logEnd: (result: string) => void;
@@ -55,7 +55,8 @@ const reconnectDelay = { first: 10, longest: 500 };
 /** The delay before muster repeats a call that found systemd off the bus, because it was re-executing itself. */
 const absentDelay: Milliseconds = 20;
 /** These errors mean that the bus works, but systemd is not on it or has left it without answering the call. */
-const absence = /^org\.freedesktop\.DBus\.Error\.(NoReply|Disconnected|ServiceUnknown|NameHasNoOwner|Spawn\..*)$/;
+const systemdAbsentPattern =
+  /^org\.freedesktop\.DBus\.Error\.(NoReply|Disconnected|ServiceUnknown|NameHasNoOwner|Spawn\..*)$/;
 
 /**
  * A D-Bus connection that reconnects by itself; calls wait for it up to their timeout. It avoids the introspection and
@@ -64,11 +65,11 @@ const absence = /^org\.freedesktop\.DBus\.Error\.(NoReply|Disconnected|ServiceUn
  */
 export abstract class BusConnection {
   readonly #socket: string;
-  readonly #patience: Patience;
-  readonly #pending = new Set<Pending>();
+  readonly #timeouts: Patience;
+  readonly #pending = new Set<PendingCall>();
   /** The calls that wait for their answer, by serial number. */
-  readonly #sent = new Map<number, Pending>();
-  #queue: Pending[] = [];
+  readonly #sent = new Map<number, PendingCall>();
+  #queue: PendingCall[] = [];
   #bus: MessageBus | undefined;
   #stream: Duplex | undefined;
   #reconnect: NodeJS.Timeout | undefined;
@@ -80,17 +81,17 @@ export abstract class BusConnection {
   #lastFailure = 'no answer yet';
   #closed = false;
 
-  constructor(socket: string, patience: Patience) {
+  constructor(socket: string, timeouts: Patience) {
     this.#socket = socket;
-    this.#patience = patience;
+    this.#timeouts = timeouts;
   }
 
   /**
    * A hook that runs for each new D-Bus connection. The urgent calls that it makes are sent before all others, as soon
    * as the bus has authenticated muster.
    */
-  protected abstract opened(): void;
-  protected abstract signalled(signal: BusSignal): void;
+  protected abstract onOpen(): void;
+  protected abstract onSignal(signal: BusSignal): void;
 
   get isConnected(): boolean {
     return this.#bus !== undefined;
@@ -100,10 +101,10 @@ export abstract class BusConnection {
     const bus = sessionBus({ busAddress: `unix:path=${this.#socket}`, authMethods: ['EXTERNAL'] });
     this.#bus = bus;
     this.#answered = false;
-    bus.on('error' as 'connect', (error?: unknown) => this.#lost(bus, messageOf(error)));
+    bus.on('error' as 'connect', (error?: unknown) => this.#onConnectionLost(bus, messageOf(error)));
     bus.on('message', message => contain(() => this.#receive(bus, message)));
     void this.#watchStream(bus);
-    this.opened();
+    this.onOpen();
     this.#flush();
   }
 
@@ -112,10 +113,10 @@ export abstract class BusConnection {
    * is up and no other call is queued before it.
    */
   submit(call: BusCall, options: SendOptions, settle: (end: CallEnd) => void): void {
-    const timeout = this.#patience[this.#everAnswered ? 'later' : 'first'] * (options.isCostly ? 4 : 1);
+    const timeout = this.#timeouts[this.#everAnswered ? 'later' : 'first'] * (options.isExpensive ? 4 : 1);
     const expiry = setTimeout(() => this.#expire(pending, timeout), timeout);
     const logEnd = startDebugTimer(() => describeCall(call));
-    const pending: Pending = { ...options, call, settle, logEnd, expiry };
+    const pending: PendingCall = { ...options, call, settle, logEnd, expiry };
     this.#pending.add(pending);
 
     if (this.#closed) this.#abandon(pending, 'closed');
@@ -140,7 +141,7 @@ export abstract class BusConnection {
   close(): void {
     this.#closed = true;
     clearTimeout(this.#reconnect);
-    this.#hangUp();
+    this.#disconnect();
     for (const pending of this.#pending) this.#abandon(pending, 'closed');
   }
 
@@ -151,7 +152,7 @@ export abstract class BusConnection {
   async #watchStream(bus: MessageBus): Promise<void> {
     const holder = (bus as unknown as { _connection: { stream?: Duplex } })._connection;
     for (let turn = 0; turn < 10 && !holder.stream; turn++) await Promise.resolve();
-    holder.stream?.once('close', () => this.#lost(bus, 'the bus closed the connection'));
+    holder.stream?.once('close', () => this.#onConnectionLost(bus, 'the bus closed the connection'));
     if (bus === this.#bus) this.#stream = holder.stream;
     else holder.stream?.destroy();
   }
@@ -164,7 +165,7 @@ export abstract class BusConnection {
     }
   }
 
-  #transmit(bus: MessageBus, pending: Pending): void {
+  #transmit(bus: MessageBus, pending: PendingCall): void {
     if (pending.signal?.aborted) {
       this.#finish(pending, { kind: 'withdrawn', error: pending.signal.reason as Error });
       return;
@@ -180,11 +181,11 @@ export abstract class BusConnection {
 
   #receive(bus: MessageBus, message: Message): void {
     if (bus !== this.#bus) return;
-    if (message.type === MessageType.SIGNAL) this.signalled(message);
-    else if (message.replySerial !== undefined) this.#answer(message.replySerial, message);
+    if (message.type === MessageType.SIGNAL) this.onSignal(message);
+    else if (message.replySerial !== undefined) this.#onReply(message.replySerial, message);
   }
 
-  #answer(serial: number, { type, sender, body, errorName }: Message): void {
+  #onReply(serial: number, { type, sender, body, errorName }: Message): void {
     const pending = this.#sent.get(serial);
     if (!pending) return;
     this.#sent.delete(serial);
@@ -195,7 +196,8 @@ export abstract class BusConnection {
     this.#delay = 0;
 
     if (type !== MessageType.ERROR) this.#finish(pending, { kind: 'reply', sender, body });
-    else if (absence.test(errorName)) this.#absent(pending, /\.(NoReply|Disconnected)$/.test(errorName));
+    else if (systemdAbsentPattern.test(errorName))
+      this.#onSystemdAbsent(pending, /\.(NoReply|Disconnected)$/.test(errorName));
     else {
       const refused = { error: errorWord(errorName), message: typeof body[0] === 'string' ? body[0] : errorName };
       this.#finish(pending, { kind: 'error', sender, refused });
@@ -203,7 +205,7 @@ export abstract class BusConnection {
     this.#flush();
   }
 
-  #absent(pending: Pending, mayBeCarriedOut: boolean): void {
+  #onSystemdAbsent(pending: PendingCall, mayBeCarriedOut: boolean): void {
     const resend = () => {
       this.#queue.unshift(pending);
       this.#flush();
@@ -212,10 +214,10 @@ export abstract class BusConnection {
     else pending.resend = setTimeout(resend, absentDelay);
   }
 
-  #lost(bus: MessageBus, reason: string): void {
+  #onConnectionLost(bus: MessageBus, reason: string): void {
     if (bus !== this.#bus) return;
     const sent = [...this.#sent.values()];
-    this.#hangUp();
+    this.#disconnect();
     this.#lastFailure = reason;
     this.#queue.unshift(...sent.filter(({ isUrgent }) => !isUrgent));
     this.#reconnect = setTimeout(() => this.open(), this.#delay);
@@ -223,21 +225,24 @@ export abstract class BusConnection {
     for (const pending of sent) if (pending.isUrgent) this.#abandon(pending, 'lost');
   }
 
-  #hangUp(): void {
+  #disconnect(): void {
     this.#stream?.destroy();
     this.#stream = undefined;
     this.#bus = undefined;
     this.#sent.clear();
   }
 
-  #expire(pending: Pending, timeout: Milliseconds): void {
+  #expire(pending: PendingCall, timeout: Milliseconds): void {
     for (const [serial, sent] of this.#sent) if (sent === pending) this.#sent.delete(serial);
     this.#queue = this.#queue.filter(queued => queued !== pending);
-    this.#finish(pending, { kind: 'timeout', error: this.#explain(pending.call.member, formatDuration(timeout)) });
+    this.#finish(pending, {
+      kind: 'timeout',
+      error: this.#createTimeoutError(pending.call.member, formatDuration(timeout)),
+    });
     this.#flush();
   }
 
-  #explain(call: string, waited: string): SystemdError {
+  #createTimeoutError(call: string, waited: string): SystemdError {
     const socket = this.#socket;
     if (this.#answered) return new SystemdError('systemd-silent', { call, socket, waited });
     if (lacksSystemd(socket)) return new SystemdError('not-booted');
@@ -245,11 +250,11 @@ export abstract class BusConnection {
     return new SystemdError('bus-silent', { call, socket, waited, reason });
   }
 
-  #abandon(pending: Pending, kind: 'lost' | 'closed'): void {
+  #abandon(pending: PendingCall, kind: 'lost' | 'closed'): void {
     this.#finish(pending, { kind, error: new SystemdError(kind === 'lost' ? 'bus-lost' : 'bus-closed') });
   }
 
-  #finish(pending: Pending, end: CallEnd): void {
+  #finish(pending: PendingCall, end: CallEnd): void {
     clearTimeout(pending.expiry);
     clearTimeout(pending.resend);
     if (!this.#pending.delete(pending)) return;

@@ -11,12 +11,12 @@ import { NameWatch, UnitWatch } from './watch.ts';
 export type Bus = 'system' | 'user';
 
 /** The default timeouts of D-Bus calls to systemd, which are the same as systemctl's. */
-const usual: Patience = { first: 25_000, later: 25_000 };
+const defaultTimeouts: Patience = { first: 25_000, later: 25_000 };
 /**
  * Very short D-Bus timeouts for a system where systemd is not running, such as a chroot, because no answer will ever
  * come.
  */
-const hopeless: Patience = { first: 100, later: 100 };
+const timeoutsWithoutSystemd: Patience = { first: 100, later: 100 };
 
 /**
  * Returns a systemd client at once; its calls wait until D-Bus is connected. The client reconnects after every loss of
@@ -24,22 +24,30 @@ const hopeless: Patience = { first: 100, later: 100 };
  */
 export function connectSystemd(options: { bus: Bus; address?: string; patience?: Patience }): Systemd {
   const socket = busSocket(options.bus, options.address, process.env);
-  const manager = new ManagerClient(socket, lacksSystemd(socket) ? hopeless : (options.patience ?? usual));
+  const manager = new ManagerClient(
+    socket,
+    lacksSystemd(socket) ? timeoutsWithoutSystemd : (options.patience ?? defaultTimeouts),
+  );
   const unitWatch = new UnitWatch(manager);
   const nameWatch = new NameWatch(manager);
   const jobs = new Jobs(manager);
   manager.open();
 
-  async function property<Value>(purpose: string, path: string, of: string, name: string): Promise<Value> {
-    return (await manager.ask<{ value: Value }>(purpose, getProperty(path, of, name))).value;
+  async function readProperty<Value>(
+    purpose: string,
+    path: string,
+    interfaceName: string,
+    name: string,
+  ): Promise<Value> {
+    return (await manager.ask<{ value: Value }>(purpose, getProperty(path, interfaceName, name))).value;
   }
 
   /**
    * Asks systemd to queue a start or stop job, and does not wait for the job's end. So muster need not subscribe to the
    * unit's signals or keep the unit loaded.
    */
-  async function queueAlone(method: string, unit: string, mode: string): Promise<Refusal | undefined> {
-    const call = toManager(method, 'ss', checked(unit), mode);
+  async function queueJob(method: string, unit: string, mode: string): Promise<Refusal | undefined> {
+    const call = toManager(method, 'ss', requireUnitName(unit), mode);
     const end = await new Promise<CallEnd>(resolve => manager.send(call, resolve));
     if (end.kind === 'reply') return undefined;
     if (end.kind === 'error') return end.refused;
@@ -57,43 +65,48 @@ export function connectSystemd(options: { bus: Bus; address?: string; patience?:
       return { owned, activatable: activatable.includes(name) };
     },
     async list(units) {
-      const possible = units.filter(isUnitName);
-      const call = toManager('ListUnitsByNames', 'as', possible);
-      const rows = possible.length === 0 ? [] : await manager.ask<unknown[]>(`list ${possible.length} units`, call);
-      if (rows.length !== possible.length) {
-        const answer = `${rows.length} units when asked for ${possible.length}: ${possible.join(' ')}`;
+      const validNames = units.filter(isUnitName);
+      const call = toManager('ListUnitsByNames', 'as', validNames);
+      const rows = validNames.length === 0 ? [] : await manager.ask<unknown[]>(`list ${validNames.length} units`, call);
+      if (rows.length !== validNames.length) {
+        const answer = `${rows.length} units when asked for ${validNames.length}: ${validNames.join(' ')}`;
         throw new SystemdError('systemd-strange', { answer });
       }
 
-      const states = new Map(possible.map((name, i) => [name, decodeRow(name, rows[i]).state]));
+      const states = new Map(validNames.map((name, i) => [name, decodeRow(name, rows[i]).state]));
       return units.map(name => states.get(name) ?? impossibleUnit(name));
     },
-    details: async unit => decodeDetails(unit, ...(await manager.readUnit(checked(unit)))),
-    unit: async unit => decodeUnit(unit, await manager.readAll(checked(unit), interfaces.unit)),
+    details: async unit => decodeDetails(unit, ...(await manager.readUnit(requireUnitName(unit)))),
+    unit: async unit => decodeUnit(unit, await manager.readAll(requireUnitName(unit), interfaces.unit)),
     async settings(unit) {
-      if (unitType(checked(unit)) !== 'service') return undefined;
-      const read = (name: string) => property(`tell ${name} of ${unit}`, unitPath(unit), interfaces.service, name);
+      if (unitType(requireUnitName(unit)) !== 'service') return undefined;
+      const read = (name: string) => readProperty(`tell ${name} of ${unit}`, unitPath(unit), interfaces.service, name);
       const values = await Promise.all(manager.batch(() => settingNames.map(read)));
       return decodeSettings(Object.fromEntries(settingNames.map((name, i) => [name, values[i]])));
     },
     restarts: async service =>
-      property(`tell NRestarts of ${service}`, unitPath(checked(service)), interfaces.service, 'NRestarts'),
+      readProperty(`tell NRestarts of ${service}`, unitPath(requireUnitName(service)), interfaces.service, 'NRestarts'),
     async order(unit, direction) {
       const name = direction === 'after' ? 'After' : 'Before';
-      return property(`tell what ${unit} is ordered ${direction}`, unitPath(checked(unit)), interfaces.unit, name);
+      return readProperty(
+        `tell what ${unit} is ordered ${direction}`,
+        unitPath(requireUnitName(unit)),
+        interfaces.unit,
+        name,
+      );
     },
     expectStarts: units => jobs.expect(units),
     start: (unit, signal) => jobs.request('StartUnit', unit, signal),
     follow: unit => jobs.follow(unit),
     stop: unit => jobs.request('StopUnit', unit),
-    stopAlone: unit => queueAlone('StopUnit', unit, 'ignore-dependencies'),
-    startAlone: unit => queueAlone('StartUnit', unit, 'ignore-requirements'),
-    startAtOnce: unit => queueAlone('StartUnit', unit, 'ignore-dependencies'),
+    stopAlone: unit => queueJob('StopUnit', unit, 'ignore-dependencies'),
+    startAlone: unit => queueJob('StartUnit', unit, 'ignore-requirements'),
+    startAtOnce: unit => queueJob('StartUnit', unit, 'ignore-dependencies'),
     cancel: async id =>
       (await manager.ask<unknown>(`cancel job ${id}`, toManager('CancelJob', 'u', id), jobMayBeGone)) !== null,
     async resetFailed(unit) {
       const call = toManager('ResetFailedUnit', 's', unit);
-      await manager.ask(`reset the failure of ${unit}`, call, { usual: 'NoSuchUnit' });
+      await manager.ask(`reset the failure of ${unit}`, call, { expectedError: 'NoSuchUnit' });
     },
     async jobsBefore(id) {
       const call = toManager('GetJobBefore', 'u', id);
@@ -105,8 +118,8 @@ export function connectSystemd(options: { bus: Bus; address?: string; patience?:
       const rows = await manager.ask<JobRow[] | null>(`tell what waits for job ${jobId}`, call, jobMayBeGone);
       return (rows ?? []).map(([id, unit, type]) => ({ id, unit, type }));
     },
-    systemState: () => property('tell its SystemState', managerPath, interfaces.manager, 'SystemState'),
-    version: () => property('tell its Version', managerPath, interfaces.manager, 'Version'),
+    systemState: () => readProperty('tell its SystemState', managerPath, interfaces.manager, 'SystemState'),
+    version: () => readProperty('tell its Version', managerPath, interfaces.manager, 'Version'),
     async failedUnits() {
       const rows = await manager.ask<[name: string][]>(
         'list the failed units',
@@ -117,7 +130,9 @@ export function connectSystemd(options: { bus: Bus; address?: string; patience?:
     async unitFiles() {
       // ListUnitFiles gets a longer timeout, because systemd reads all unit files from disk. Version 252 takes 3 s for
       // 200 files on a busy two-core machine.
-      const rows = await manager.ask<FileRow[]>('list its unit files', toManager('ListUnitFiles'), { isCostly: true });
+      const rows = await manager.ask<FileRow[]>('list its unit files', toManager('ListUnitFiles'), {
+        isExpensive: true,
+      });
       return rows.map(([path, state]) => ({ name: basename(path), path, state }));
     },
     async enable(units) {
@@ -133,9 +148,9 @@ export function connectSystemd(options: { bus: Bus; address?: string; patience?:
 
 type JobRow = [id: number, unit: string, type: string];
 type FileRow = [path: string, state: string];
-const jobMayBeGone = { usual: 'NoSuchJob' };
+const jobMayBeGone = { expectedError: 'NoSuchJob' };
 
-function checked(unit: string): string {
+function requireUnitName(unit: string): string {
   if (isUnitName(unit)) return unit;
   throw new SystemdError('unit-name-invalid', { unit });
 }
@@ -146,8 +161,8 @@ function checked(unit: string): string {
  */
 export function busSocket(bus: Bus, address: string | undefined, environment: NodeJS.ProcessEnv): string {
   const variable = bus === 'system' ? 'DBUS_SYSTEM_BUS_ADDRESS' : 'DBUS_SESSION_BUS_ADDRESS';
-  const given = address ?? environment[variable];
-  if (given) return pathOf(given, address === undefined ? `$${variable}` : 'the bus address');
+  const configured = address ?? environment[variable];
+  if (configured) return parseSocketPath(configured, address === undefined ? `$${variable}` : 'the bus address');
   if (bus === 'system') return systemBusSocket;
   if (environment['XDG_RUNTIME_DIR']) return `${environment['XDG_RUNTIME_DIR']}/bus`;
   throw new SystemdError('bus-unknown');
@@ -157,7 +172,7 @@ export function busSocket(bus: Bus, address: string | undefined, environment: No
  * Returns the first unix path of a bus address. An address is a list of `transport:key=value,…` with %-escapes,
  * separated by `;`.
  */
-function pathOf(address: string, source: string): string {
+function parseSocketPath(address: string, source: string): string {
   const escaped = /(?:^|;)unix:(?:[^;]*,)?path=([^,;]+)/.exec(address)?.[1];
   if (escaped === undefined) throw new SystemdError('bus-address', { source, address });
   const path = escaped.replace(/%([0-9a-f]{2})/gi, (_, code: string) => String.fromCharCode(parseInt(code, 16)));

@@ -14,10 +14,10 @@ export interface DaemonSettings {
 export const noSettings: DaemonSettings = { file: undefined, values: new Map() };
 
 export async function daemonSettings(name: string, files: Pick<Files, 'read'>): Promise<DaemonSettings> {
-  const places = [`/etc/default/${name}`, `/etc/sysconfig/${name}`];
-  const texts = await Promise.all(places.map(place => files.read(place)));
+  const paths = [`/etc/default/${name}`, `/etc/sysconfig/${name}`];
+  const texts = await Promise.all(paths.map(path => files.read(path)));
   const found = texts.findIndex(text => text !== undefined);
-  return { file: places[found], values: variables(texts[found] ?? '') };
+  return { file: paths[found], values: variables(texts[found] ?? '') };
 }
 
 /**
@@ -29,11 +29,11 @@ const assignment =
 
 export function variables(text: string): ReadonlyMap<string, string> {
   const found = [...text.replaceAll('\r', '\n').matchAll(assignment)];
-  const all = found.map(([, name = '', quoted = '', rest = '']) => [name, valueOf(quoted, rest)] as const);
+  const all = found.map(([, name = '', quoted = '', rest = '']) => [name, parseValue(quoted, rest)] as const);
   return new Map(all.filter(([, value]) => value !== ''));
 }
 
-function valueOf(quoted: string, rest: string): string {
+function parseValue(quoted: string, rest: string): string {
   const parts = Array.from(quoted.matchAll(/"((?:\\[^]|[^"\\])*)"|'([^']*)'/g));
   const unquoted = parts.map(([, double, single = '']) => (double === undefined ? single : unescaped(double, '$`"\\')));
   return unquoted.join('') + unescaped(rest).trimEnd();

@@ -8,7 +8,7 @@ import type { Files } from '../ports.ts';
 import type { FailedCommand, UnitCondition, UnitDetails, UnitFacts } from './properties.ts';
 import { isUp, type JobEnd, type Refusal } from './systemd.ts';
 
-export interface WhyDown<Code = DownCode> {
+interface UnitDownReason<Code = DownCode> {
   readonly code: Code;
   readonly fact: string;
   readonly remedy: string;
@@ -19,8 +19,8 @@ export type DownCode = keyof typeof downs;
 const seeWhy = 'see why: systemctl status {unit}; journalctl -b -u {unit}';
 
 /**
- * The reasons why a unit can be down, by code, each with its text and remedy. The checks in src/checks and the
- * diagnoses in src/diagnose use some of the same codes.
+ * The reasons why a unit can be down, by code, each with its text and remedy. Findings and causes use some of the same
+ * codes.
  */
 export const downs = {
   'unit-masked': { fact: 'is masked', remedy: 'find out who masked it and why; to unmask it: systemctl unmask {unit}' },
@@ -106,7 +106,7 @@ export const downs = {
 } as const satisfies Readonly<Record<string, { readonly fact: string; readonly remedy: string }>>;
 
 /** The way in which the last main process of a unit ended. A unit that is not a service has an empty result. */
-export interface UnitEnd {
+interface UnitExitInfo {
   readonly activeState: string;
   readonly subState: string;
   readonly result: string;
@@ -117,60 +117,62 @@ export interface UnitEnd {
 
 /** Returns the remedy for a failed unit whose cause is not known. */
 export function inspectUnitRemedy(unit: string): string {
-  return down('unit-failed', unit).remedy;
+  return createReason('unit-failed', unit).remedy;
 }
 
 /** Explains why systemd could not load a unit. Returns undefined if it could. */
 export function whyNotLoaded(
   name: string,
   { loadState, loadError = '' }: { readonly loadState: string; readonly loadError?: string },
-): WhyDown<'unit-masked' | 'unit-missing' | 'unit-bad'> | undefined {
-  if (loadState === 'masked') return down('unit-masked', name);
-  if (loadState === 'not-found') return down('unit-missing', name);
-  return ['bad-setting', 'error'].includes(loadState) ? withWords(down('unit-bad', name), loadError) : undefined;
+): UnitDownReason<'unit-masked' | 'unit-missing' | 'unit-bad'> | undefined {
+  if (loadState === 'masked') return createReason('unit-masked', name);
+  if (loadState === 'not-found') return createReason('unit-missing', name);
+  return ['bad-setting', 'error'].includes(loadState)
+    ? appendSystemdMessage(createReason('unit-bad', name), loadError)
+    : undefined;
 }
 
 /** Returns the words that follow a unit's name in a failure report, such as "is active (running)" or "is masked". */
-export function factOf(unit: UnitEnd & { readonly unit: string; readonly loadState: string }): string {
+export function factOf(unit: UnitExitInfo & { readonly unit: string; readonly loadState: string }): string {
   if (unit.loadState === 'unknown') return 'is in an unknown state, because systemd does not answer';
   if (isUp(unit)) return `is ${stateOf(unit)}`;
   return (whyNotLoaded(unit.unit, unit) ?? whyDown(unit.unit, unit)).fact;
 }
 
-export function whyServiceDown(unit: UnitDetails): WhyDown {
-  return whyForGood(unit) ?? whyDown(unit.name, endOf(unit));
+export function whyServiceDown(unit: UnitDetails): UnitDownReason {
+  return explainFatalExit(unit) ?? whyDown(unit.name, endOf(unit));
 }
 
 /**
  * Extracts a unit's state, and the exit status or signal of its main process. systemd's ExecMainCode is 1 for an exit,
  * and higher for a death by signal.
  */
-export function endOf({ activeState, subState, service }: UnitDetails): UnitEnd {
+export function endOf({ activeState, subState, service }: UnitDetails): UnitExitInfo {
   const { result = '', mainExitCode = 0, mainExitStatus = 0, failedCommand } = service ?? {};
   const exitStatus = mainExitCode === 1 ? mainExitStatus : null;
   return { activeState, subState, result, exitStatus, signal: mainExitCode > 1 ? mainExitStatus : null, failedCommand };
 }
 
 /** Formats the state of a unit, as in `active (running)` or `inactive`. */
-export function stateOf({ activeState, subState }: Pick<UnitEnd, 'activeState' | 'subState'>): string {
-  const isMore = subState !== '' && subState !== activeState && subState !== 'dead';
-  return isMore ? `${activeState} (${subState})` : activeState;
+export function stateOf({ activeState, subState }: Pick<UnitExitInfo, 'activeState' | 'subState'>): string {
+  const isSubStateUseful = subState !== '' && subState !== activeState && subState !== 'dead';
+  return isSubStateUseful ? `${activeState} (${subState})` : activeState;
 }
 
 /**
  * Explains a pacemaker or pacemaker_remote that exited with status 100 (CRM_EX_FATAL) in order to stay down. Their unit
  * files count that status as a success, so systemd shows no failure.
  */
-function whyForGood({ id, name, activeState, service }: UnitDetails): WhyDown | undefined {
+function explainFatalExit({ id, name, activeState, service }: UnitDetails): UnitDownReason | undefined {
   if (activeState !== 'inactive' || service?.mainExitCode !== 1 || service.mainExitStatus !== 100) return undefined;
-  const ended = down('ended-for-good', name);
+  const ended = createReason('ended-for-good', name);
   if (id === 'pacemaker.service') return ended;
   const fact = 'shut down for good with exit status 100, because it cannot accept connections';
   return id === 'pacemaker_remote.service' ? { ...ended, fact } : undefined;
 }
 
 /** These signals mean a crash: SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE, SIGSEGV and SIGSYS. */
-const crashes: ReadonlySet<number> = new Set([4, 5, 6, 7, 8, 11, 31]);
+const crashSignals: ReadonlySet<number> = new Set([4, 5, 6, 7, 8, 11, 31]);
 
 /**
  * Explanations that muster appends to the exit statuses with which systemd reports a failed process setup. They come
@@ -185,17 +187,17 @@ const exitStatuses: Readonly<Record<number, string>> = {
  * Explains why a unit is down, from the way its last process ended. It tries the most specific explanations first, and
  * returns the first that fits.
  */
-export function whyDown(name: string, end: UnitEnd): WhyDown {
-  if (end.result === '' || end.result === 'success') return whyDownWithoutError(name, end);
-  return whyUnableToRun(name, end) ?? whyCutShort(name, end) ?? whyFailed(name, end);
+export function whyDown(name: string, end: UnitExitInfo): UnitDownReason {
+  if (end.result === '' || end.result === 'success') return explainDownWithoutError(name, end);
+  return explainUnableToRun(name, end) ?? explainTermination(name, end) ?? explainOtherFailure(name, end);
 }
 
-function describeSignal({ signal }: UnitEnd): string {
+function describeSignal({ signal }: UnitExitInfo): string {
   return signal === null ? '' : `signal ${signal}`;
 }
 
 /** Returns the exit status or the signal of the main process in words, or an empty text if it has neither. */
-function describeExit(end: UnitEnd): string {
+function describeExit(end: UnitExitInfo): string {
   const { exitStatus } = end;
   return exitStatus === null ? describeSignal(end) : `exit status ${exitStatus}${exitStatuses[exitStatus] ?? ''}`;
 }
@@ -204,33 +206,35 @@ function describeExit(end: UnitEnd): string {
  * Explains why a unit is down although systemd's Result property shows no error, for example because its process exited
  * normally.
  */
-function whyDownWithoutError(name: string, end: UnitEnd): WhyDown {
+function explainDownWithoutError(name: string, end: UnitExitInfo): UnitDownReason {
   const status = describeExit(end);
-  if (end.activeState === 'failed') return down('unit-failed', name);
-  if (status !== '' && end.activeState === 'inactive') return down('unit-ended', name, status);
-  return { ...down('unit-down', name), fact: `is ${stateOf(end)}` };
+  if (end.activeState === 'failed') return createReason('unit-failed', name);
+  if (status !== '' && end.activeState === 'inactive') return createReason('unit-ended', name, status);
+  return { ...createReason('unit-down', name), fact: `is ${stateOf(end)}` };
 }
 
 /** Explains a unit that lacked memory, its program or something else that it needs to run. */
-function whyUnableToRun(name: string, end: UnitEnd): WhyDown | undefined {
+function explainUnableToRun(name: string, end: UnitExitInfo): UnitDownReason | undefined {
   const { result, exitStatus } = end;
   const status = describeExit(end);
-  if (result === 'oom-kill') return down('out-of-memory', name);
-  if (exitStatus === 203) return down('program-missing', name, status);
-  if (result === 'resources') return down('environment-file-missing', name);
-  if (exitStatus !== null && exitStatus >= 200 && exitStatus <= 245) return down('unit-set-up-failed', name, status);
+  if (result === 'oom-kill') return createReason('out-of-memory', name);
+  if (exitStatus === 203) return createReason('program-missing', name, status);
+  if (result === 'resources') return createReason('environment-file-missing', name);
+  if (exitStatus !== null && exitStatus >= 200 && exitStatus <= 245)
+    return createReason('unit-set-up-failed', name, status);
   return undefined;
 }
 
 /** Explains a unit that is down because of systemd's start limit, a timeout, the watchdog, a crash or a signal. */
-function whyCutShort(name: string, end: UnitEnd): WhyDown | undefined {
+function explainTermination(name: string, end: UnitExitInfo): UnitDownReason | undefined {
   const { result, signal } = end;
   const bySignal = describeSignal(end);
-  if (result === 'start-limit-hit') return down('start-limit', name);
-  if (result === 'timeout') return down('start-timeout', name);
-  if (result === 'core-dump' || (signal !== null && crashes.has(signal))) return down('crashed', name, bySignal);
-  if (result === 'signal') return down('killed', name, bySignal);
-  if (result === 'watchdog') return down('killed', name, 'watchdog');
+  if (result === 'start-limit-hit') return createReason('start-limit', name);
+  if (result === 'timeout') return createReason('start-timeout', name);
+  if (result === 'core-dump' || (signal !== null && crashSignals.has(signal)))
+    return createReason('crashed', name, bySignal);
+  if (result === 'signal') return createReason('killed', name, bySignal);
+  if (result === 'watchdog') return createReason('killed', name, 'watchdog');
   return undefined;
 }
 
@@ -238,27 +242,27 @@ function whyCutShort(name: string, end: UnitEnd): WhyDown | undefined {
  * Explains a failed unit that no more specific explanation fits. Most often one of the unit's commands exited with an
  * error.
  */
-function whyFailed(name: string, { result, exitStatus, failedCommand }: UnitEnd): WhyDown {
-  if (result === 'exec-condition') return down('exec-condition', name);
-  if (result !== 'exit-code') return down('unit-failed', name, result);
-  if (exitStatus !== null && exitStatus !== 0) return down('unit-exited', name, `status ${exitStatus}`);
-  if (!failedCommand) return down('unit-failed', name, 'one of its commands exited with an error');
-  return down('start-command-failed', name, `${failedCommand.line}, exit status ${failedCommand.exitStatus}`);
+function explainOtherFailure(name: string, { result, exitStatus, failedCommand }: UnitExitInfo): UnitDownReason {
+  if (result === 'exec-condition') return createReason('exec-condition', name);
+  if (result !== 'exit-code') return createReason('unit-failed', name, result);
+  if (exitStatus !== null && exitStatus !== 0) return createReason('unit-exited', name, `status ${exitStatus}`);
+  if (!failedCommand) return createReason('unit-failed', name, 'one of its commands exited with an error');
+  return createReason('start-command-failed', name, `${failedCommand.line}, exit status ${failedCommand.exitStatus}`);
 }
 
 /** Explains why a start did not bring the unit up, from the result of its job and the unit's state right after it. */
-export function whyNotStarted({ result, unit }: JobEnd): WhyDown {
+export function whyNotStarted({ result, unit }: JobEnd): UnitDownReason {
   const { name, activeState } = unit;
-  if (result === 'canceled') return down('start-cancelled', name);
+  if (result === 'canceled') return createReason('start-cancelled', name);
 
   // systemd reports ConditionResult and AssertResult as false before a unit's first start too. So they count only if
   // systemd has really evaluated the conditions.
   const tested = (result === 'done' || result === 'lost') && activeState === 'inactive' && unit.conditionAt > 0;
   if (result === 'assert' || (tested && !(unit.conditionResult && unit.assertResult))) return whySkipped(unit);
 
-  if (unit.service?.result === 'exec-condition') return down('exec-condition', name);
-  if (result === 'dependency') return whyForGood(unit) ?? down('dependency-down', name);
-  if (result === 'timeout') return whyForGood(unit) ?? down('queue-timeout', name);
+  if (unit.service?.result === 'exec-condition') return createReason('exec-condition', name);
+  if (result === 'dependency') return explainFatalExit(unit) ?? createReason('dependency-down', name);
+  if (result === 'timeout') return explainFatalExit(unit) ?? createReason('queue-timeout', name);
   return whyServiceDown(unit);
 }
 
@@ -266,26 +270,29 @@ export function whyNotStarted({ result, unit }: JobEnd): WhyDown {
  * Explains why systemd refused to start a unit. The explanation quotes systemd's message, because the cause may be
  * another unit that this one requires.
  */
-export function whyRefused(name: string, { error, message }: Refusal): WhyDown {
+export function whyRefused(name: string, { error, message }: Refusal): UnitDownReason {
   switch (error) {
     case 'UnitMasked':
-      return { ...down('unit-masked', name), fact: `is masked, or requires a unit that is: ${message}` };
+      return { ...createReason('unit-masked', name), fact: `is masked, or requires a unit that is: ${message}` };
     case 'NoSuchUnit':
-      return { ...down('unit-missing', name), fact: `does not exist, or requires a unit that does not: ${message}` };
+      return {
+        ...createReason('unit-missing', name),
+        fact: `does not exist, or requires a unit that does not: ${message}`,
+      };
     case 'TransactionIsDestructive':
-      return withWords(down('start-conflicts', name), message);
+      return appendSystemdMessage(createReason('start-conflicts', name), message);
     case 'OnlyByDependency':
-      return down('only-by-dependency', name);
+      return createReason('only-by-dependency', name);
     default:
-      return withWords(down('start-refused', name), `${message} (${error})`);
+      return appendSystemdMessage(createReason('start-refused', name), `${message} (${error})`);
   }
 }
 
 /** Explains which Condition…= or Assert…= kept the unit from starting. */
-export function whySkipped(unit: UnitFacts): WhyDown {
+export function whySkipped(unit: UnitFacts): UnitDownReason {
   const kernel = unit.conditions.find(({ type, result }) => type === kernelCondition && result === 'unmet');
   if (kernel && !unit.conditionResult) return whyKeptByKernel(kernel);
-  return down('condition-unmet', unit.name, unmetConditions(unit));
+  return createReason('condition-unmet', unit.name, unmetConditions(unit));
 }
 
 const kernelCondition = 'ConditionKernelCommandLine';
@@ -300,7 +307,7 @@ export async function unmetKernelCondition(
 ): Promise<UnitCondition | undefined> {
   if (!conditions.some(({ type }) => type === kernelCondition)) return undefined;
 
-  const words = await kernelWords(files);
+  const words = await readKernelArguments(files);
   const fails = ({ type, parameter, negated }: UnitCondition) =>
     type === kernelCondition && words.some(word => matches(word, parameter)) === negated;
   const plain = conditions.find(condition => !condition.triggering && fails(condition));
@@ -323,7 +330,7 @@ function matches(word: string, parameter: string): boolean {
  * Returns the words of the kernel command line. In a container it returns the arguments of process 1 instead, as
  * systemd's proc_cmdline() does.
  */
-async function kernelWords(files: Pick<Files, 'read' | 'type'>): Promise<string[]> {
+async function readKernelArguments(files: Pick<Files, 'read' | 'type'>): Promise<string[]> {
   const inContainer = (await files.type('/run/systemd/container')) !== undefined;
   if (inContainer) return ((await files.read('/proc/1/cmdline')) ?? '').split('\0').filter(word => word !== '');
   const commandLine = (await files.read('/proc/cmdline')) ?? '';
@@ -334,12 +341,12 @@ async function kernelWords(files: Pick<Files, 'read' | 'type'>): Promise<string[
  * Explains an unmet condition on the kernel command line. Most often that is `nocluster`, which keeps a node out of its
  * cluster for one boot.
  */
-export function whyKeptByKernel(condition: UnitCondition): WhyDown {
+export function whyKeptByKernel(condition: UnitCondition): UnitDownReason {
   const { negated, parameter } = condition;
   const which = negated ? parameter : `the lack of ${parameter}`;
   return {
     code: 'nocluster',
-    fact: `is kept down in this boot by ${which} on the kernel command line (${written(condition)})`,
+    fact: `is kept down in this boot by ${which} on the kernel command line (${formatCondition(condition)})`,
     remedy: `if it may start, reboot ${negated ? 'without' : 'with'} ${parameter} on the kernel command line`,
   };
 }
@@ -350,20 +357,20 @@ export function whyKeptByKernel(condition: UnitCondition): WhyDown {
  * ones.
  */
 export function unmetConditions(unit: UnitFacts): string {
-  const asked = [
+  const evaluated = [
     ...(unit.conditionAt > 0 && !unit.conditionResult ? unit.conditions : []),
     ...(unit.assertResult ? [] : unit.asserts),
   ];
-  const failed = asked.filter(({ result }) => result === 'unmet');
-  const possible = failed.length > 0 ? failed : asked.filter(({ result }) => result === 'untested');
-  return `${failed.length === 0 && possible.length > 1 ? 'one of ' : ''}${possible.map(written).join(', ')}`;
+  const failed = evaluated.filter(({ result }) => result === 'unmet');
+  const possible = failed.length > 0 ? failed : evaluated.filter(({ result }) => result === 'untested');
+  return `${failed.length === 0 && possible.length > 1 ? 'one of ' : ''}${possible.map(formatCondition).join(', ')}`;
 }
 
-function written({ type, triggering, negated, parameter }: UnitCondition): string {
+function formatCondition({ type, triggering, negated, parameter }: UnitCondition): string {
   return `${type}=${triggering ? '|' : ''}${negated ? '!' : ''}${parameter}`;
 }
 
-function down<Code extends DownCode>(code: Code, unit: string, detail = ''): WhyDown<Code> {
+function createReason<Code extends DownCode>(code: Code, unit: string, detail = ''): UnitDownReason<Code> {
   const { fact, remedy } = downs[code];
   return {
     code,
@@ -373,7 +380,7 @@ function down<Code extends DownCode>(code: Code, unit: string, detail = ''): Why
 }
 
 /** Appends systemd's own error message, if there is one, to muster's explanation of why a unit is down. */
-function withWords<Code>(reason: WhyDown<Code>, words: string): WhyDown<Code> {
+function appendSystemdMessage<Code>(reason: UnitDownReason<Code>, words: string): UnitDownReason<Code> {
   return words === '' ? reason : { ...reason, fact: `${reason.fact}: ${words}` };
 }
 

@@ -9,7 +9,7 @@ import { isUnitName, unitPath } from './unit-name.ts';
  * The record of one start or stop request to systemd. It exists from before the request is sent until muster has read
  * the unit's state after the job.
  */
-interface Tracked {
+interface TrackedJob {
   readonly unit: string;
   readonly path: string;
   /** The time of the request, on systemd's clock. */
@@ -38,7 +38,7 @@ const timestamps = ['ConditionTimestampMonotonic', 'AssertTimestampMonotonic', '
  */
 export class Jobs {
   readonly #manager: JobManager;
-  readonly #tracked = new Set<Tracked>();
+  readonly #tracked = new Set<TrackedJob>();
   /**
    * The units that muster expects to start. They stay subscribed and loaded in systemd until `close`, so that starting
    * one takes a single D-Bus message.
@@ -48,7 +48,7 @@ export class Jobs {
    * The units that muster has asked systemd to keep loaded (RefUnit). muster must not ask twice, because that makes
    * systemd before 251 loop endlessly.
    */
-  readonly #held = new Set<string>();
+  readonly #referenced = new Set<string>();
   /**
    * The results of ended jobs, by job id, kept while muster still waits for systemd to say which job id a request got.
    */
@@ -63,9 +63,9 @@ export class Jobs {
         else if (tracked.jobId === undefined) this.#removed.set(id, result);
       }
     });
-    manager.events.on('unitChanged', (source, of, changed) => {
+    manager.events.on('unitChanged', (source, interfaceName, changed) => {
       for (const { path, hasEnded, changes } of this.#tracked)
-        if (path === source && !hasEnded) changes[of] = { ...changes[of], ...changed };
+        if (path === source && !hasEnded) changes[interfaceName] = { ...changes[interfaceName], ...changed };
     });
   }
 
@@ -75,7 +75,7 @@ export class Jobs {
    */
   expect(units: readonly string[]): void {
     for (const unit of units) this.#expected.add(unit);
-    this.#manager.batch(() => units.filter(isUnitName).forEach(unit => this.#hold(unit)));
+    this.#manager.batch(() => units.filter(isUnitName).forEach(unit => this.#reference(unit)));
   }
 
   /**
@@ -85,11 +85,11 @@ export class Jobs {
   async request(method: 'StartUnit' | 'StopUnit', unit: string, signal?: AbortSignal): Promise<JobRequest> {
     if (!isUnitName(unit)) return { refused: { error: 'InvalidArgs', message: `"${unit}" is not the name of a unit` } };
     return this.#track(unit, tracked => {
-      if (!this.#held.has(unit)) this.#manager.addMatch(ruleFor(unit));
+      if (!this.#referenced.has(unit)) this.#manager.addMatch(buildMatchRule(unit));
       const answer = this.#send(tracked, method, signal);
       // RefUnit, which keeps the unit loaded in systemd, is sent after the start or stop request, so that it does not
       // delay that request.
-      this.#hold(unit, { isListening: true });
+      this.#reference(unit, { isListening: true });
       return answer;
     });
   }
@@ -97,9 +97,9 @@ export class Jobs {
   /** Follows the current job of a unit, no matter who requested it. */
   follow(unit: string): Promise<Job> {
     return this.#track(unit, async tracked => {
-      this.#hold(unit);
+      this.#reference(unit);
       const call = getProperty(tracked.path, interfaces.unit, 'Job');
-      return this.#accept(tracked, jobIn(await this.#manager.ask<unknown>(`tell the job of ${unit}`, call)));
+      return this.#accept(tracked, decodeJobId(await this.#manager.ask<unknown>(`tell the job of ${unit}`, call)));
     });
   }
 
@@ -112,9 +112,15 @@ export class Jobs {
    * Begins to record the unit's D-Bus signals, and then calls `ask` to request or look up a job. Stops recording if
    * `ask` yields no job.
    */
-  async #track<Answer>(unit: string, ask: (tracked: Tracked) => Promise<Answer>): Promise<Answer> {
+  async #track<Answer>(unit: string, ask: (tracked: TrackedJob) => Promise<Answer>): Promise<Answer> {
     const requestedAt = Number(process.hrtime.bigint() / 1_000_000n);
-    const tracked: Tracked = { unit, path: unitPath(unit), requestedAt, ended: Promise.withResolvers(), changes: {} };
+    const tracked: TrackedJob = {
+      unit,
+      path: unitPath(unit),
+      requestedAt,
+      ended: Promise.withResolvers(),
+      changes: {},
+    };
     // Prevents an unhandled rejection, because `close` rejects the promise for the job's end even if nobody awaits it.
     tracked.ended.promise.catch(logError);
     this.#tracked.add(tracked);
@@ -126,12 +132,12 @@ export class Jobs {
     }
   }
 
-  async #send(tracked: Tracked, method: string, signal: AbortSignal | undefined): Promise<JobRequest> {
+  async #send(tracked: TrackedJob, method: string, signal: AbortSignal | undefined): Promise<JobRequest> {
     const { promise, resolve, reject } = Promise.withResolvers<JobRequest | 'lost'>();
     // The job's id is recorded synchronously in this reply callback. After an `await`, muster might already have
     // handled systemd's JobRemoved signal for that job.
     const settle = (end: CallEnd) => {
-      if (end.kind === 'reply') resolve({ job: this.#accept(tracked, idOf(end.body[0])) });
+      if (end.kind === 'reply') resolve({ job: this.#accept(tracked, parseJobPath(end.body[0])) });
       else if (end.kind === 'error') resolve({ refused: end.refused });
       else if (end.kind === 'lost') resolve('lost');
       else reject(end.error);
@@ -154,7 +160,7 @@ export class Jobs {
    * Records the job id that systemd gave a request, so that muster recognises the job's JobRemoved signal. Without an
    * id the job is already over, and its result is `lost`.
    */
-  #accept(tracked: Tracked, id = 0): Job {
+  #accept(tracked: TrackedJob, id = 0): Job {
     tracked.jobId = id;
     const result = id === 0 ? 'lost' : this.#removed.get(id);
     if (![...this.#tracked].some(({ jobId }) => jobId === undefined)) this.#removed.clear();
@@ -167,21 +173,21 @@ export class Jobs {
    * After a reconnect it first subscribes to the units again, and has systemd keep them loaded.
    */
   #renew(rulesLost: boolean): void {
-    for (const unit of rulesLost ? [...this.#held] : []) {
-      this.#held.delete(unit);
-      this.#hold(unit);
+    for (const unit of rulesLost ? [...this.#referenced] : []) {
+      this.#referenced.delete(unit);
+      this.#reference(unit);
     }
     for (const tracked of this.#tracked) {
       if (tracked.hasEnded || tracked.jobId === undefined) continue;
       this.#manager.send(getProperty(tracked.path, interfaces.unit, 'Job'), end => {
         // A job that ended normally would have sent its JobRemoved signal before this reply. So if the unit no longer
         // has the job, muster missed that signal and records the result as `lost` (unknown).
-        if (end.kind === 'reply' && jobIn(end.body[0]) !== tracked.jobId) this.#end(tracked, 'lost');
+        if (end.kind === 'reply' && decodeJobId(end.body[0]) !== tracked.jobId) this.#end(tracked, 'lost');
       });
     }
   }
 
-  #end(tracked: Tracked, result: string): void {
+  #end(tracked: TrackedJob, result: string): void {
     if (tracked.hasEnded) return;
     tracked.hasEnded = true;
     void this.#readAfterJob(tracked)
@@ -189,7 +195,7 @@ export class Jobs {
       .finally(() => this.#forget(tracked));
   }
 
-  async #readAfterJob({ unit: name, changes, jobId }: Tracked): Promise<JobEnd['unit']> {
+  async #readAfterJob({ unit: name, changes, jobId }: TrackedJob): Promise<JobEnd['unit']> {
     let [unit, service] = await this.#manager.readUnit(name);
     // systemd may have unloaded the unit after the job, and then reports it without its last result. muster fills in
     // the values that earlier signals reported.
@@ -206,22 +212,22 @@ export class Jobs {
    * Condition…= was unmet. muster does so only for units that it starts. Each RefUnit costs systemd a D-Bus match rule,
    * and the bus drops a client with too many.
    */
-  #hold(unit: string, { isListening = false } = {}): void {
-    if (this.#held.has(unit)) return;
-    this.#held.add(unit);
-    if (!isListening) this.#manager.addMatch(ruleFor(unit));
+  #reference(unit: string, { isListening = false } = {}): void {
+    if (this.#referenced.has(unit)) return;
+    this.#referenced.add(unit);
+    if (!isListening) this.#manager.addMatch(buildMatchRule(unit));
     // If D-Bus is disconnected, muster skips RefUnit, because it repeats that call for all these units when it
     // reconnects.
     if (this.#manager.isConnected) this.#manager.send(toManager('RefUnit', 's', unit));
   }
 
-  #forget(tracked: Tracked): void {
+  #forget(tracked: TrackedJob): void {
     const { unit } = tracked;
     this.#tracked.delete(tracked);
     const isWanted = this.#expected.has(unit) || [...this.#tracked].some(other => other.unit === unit);
-    if (isWanted || !this.#held.delete(unit)) return;
+    if (isWanted || !this.#referenced.delete(unit)) return;
     this.#manager.batch(() => {
-      this.#manager.removeMatch(ruleFor(unit));
+      this.#manager.removeMatch(buildMatchRule(unit));
       if (this.#manager.isConnected) this.#manager.send(toManager('UnrefUnit', 's', unit));
     });
   }
@@ -231,15 +237,15 @@ export class Jobs {
  * Returns the D-Bus match rule that subscribes to a unit's PropertiesChanged signals. It does not filter by interface
  * (arg0), because the Result comes on an interface such as Service, just before the state comes on Unit.
  */
-function ruleFor(unit: string): string {
+function buildMatchRule(unit: string): string {
   return `${signalsOf.properties},path='${unitPath(unit)}'`;
 }
 
-function jobIn(variant: unknown): number | undefined {
+function decodeJobId(variant: unknown): number | undefined {
   return decodeJob((variant as { value: unknown }).value)?.id;
 }
 
-function idOf(jobPath: unknown): number {
+function parseJobPath(jobPath: unknown): number {
   const id = typeof jobPath === 'string' && jobPath.startsWith(managerPath) ? Number(jobPath.split('/').at(-1)) : NaN;
   if (Number.isInteger(id)) return id;
   throw new SystemdError('systemd-strange', { answer: `${String(jobPath)}, which is not the path of a job` });

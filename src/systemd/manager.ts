@@ -33,8 +33,9 @@ export function toBus(member: string, signature = '', ...body: unknown[]): BusCa
 }
 
 /** Builds the call that reads one property. Without a name, the call reads all properties of the interface. */
-export function getProperty(path: string, of: string, name?: string): BusCall {
-  const call = name === undefined ? toManager('GetAll', 's', of) : toManager('Get', 'ss', of, name);
+export function getProperty(path: string, interfaceName: string, name?: string): BusCall {
+  const call =
+    name === undefined ? toManager('GetAll', 's', interfaceName) : toManager('Get', 'ss', interfaceName, name);
   return { ...call, path, interface: interfaces.properties };
 }
 
@@ -76,20 +77,24 @@ export class ManagerClient extends BusConnection {
 
   /**
    * Sends a D-Bus call that may be repeated after a lost connection, so it must be idempotent. Returns the first value
-   * of the reply, or null if systemd answers with the expected error named in `usual`.
+   * of the reply, or null if systemd answers with the expected error named in `expectedError`.
    */
-  async ask<Value = void>(purpose: string, call: BusCall, { usual = '', isCostly = false } = {}): Promise<Value> {
-    const end = await new Promise<CallEnd>(resolve => this.submit(call, { isCostly }, resolve));
+  async ask<Value = void>(
+    purpose: string,
+    call: BusCall,
+    { expectedError = '', isExpensive = false } = {},
+  ): Promise<Value> {
+    const end = await new Promise<CallEnd>(resolve => this.submit(call, { isExpensive }, resolve));
     if (end.kind === 'reply') return end.body[0] as Value;
     if (end.kind !== 'error') throw end.error;
     const { error, message } = end.refused;
-    if (error === usual) return null as Value;
+    if (error === expectedError) return null as Value;
     throw new SystemdError('systemd-refused', { purpose, reason: `${message} (${error})` });
   }
 
   /** Reads all properties of one interface of a unit. systemd loads the unit if necessary. */
-  async readAll(unit: string, of: string): Promise<Properties> {
-    return unwrap(await this.ask<unknown>(`tell about ${unit}`, getProperty(unitPath(unit), of)));
+  async readAll(unit: string, interfaceName: string): Promise<Properties> {
+    return unwrap(await this.ask<unknown>(`tell about ${unit}`, getProperty(unitPath(unit), interfaceName)));
   }
 
   /**
@@ -116,17 +121,17 @@ export class ManagerClient extends BusConnection {
    * Subscribes to systemd's signals on each new D-Bus connection. It does not wait for the bus to answer, so the
    * subscription reaches systemd before any other call.
    */
-  protected opened(): void {
+  protected onOpen(): void {
     this.#owner = undefined;
     this.addMatch(`${signalsOf.owners},arg0='${systemdName}'`);
     for (const name of ['JobNew', 'JobRemoved', 'Reloading']) this.addMatch(`${signalsOf.manager},member='${name}'`);
     this.#subscribe(true);
   }
 
-  protected signalled({ sender, path, interface: interfaceName, member, body }: BusSignal): void {
+  protected onSignal({ sender, path, interface: interfaceName, member, body }: BusSignal): void {
     if (sender === busName && member === 'NameOwnerChanged') {
       const [name, , newOwner] = body;
-      this.#ownerChanged(String(name), String(newOwner));
+      this.#onOwnerChanged(String(name), String(newOwner));
     }
     if (sender !== this.#owner) return;
     if (interfaceName === interfaces.properties && member === 'PropertiesChanged') {
@@ -152,7 +157,7 @@ export class ManagerClient extends BusConnection {
     }
   }
 
-  #ownerChanged(name: string, owner: string): void {
+  #onOwnerChanged(name: string, owner: string): void {
     this.events.emit('ownerChanged', name, owner !== '');
     if (name !== systemdName || owner === this.#owner) return;
     this.#owner = owner === '' ? undefined : owner;

@@ -271,11 +271,11 @@ export function time(key: string): Reader<Milliseconds> {
 function conditions(key: string): Reader<readonly UnitCondition[]> {
   return ({ [key]: rows = [] }) =>
     (rows as [string, boolean, boolean, string, number][]).map(([type, triggering, negated, parameter, state]) => {
-      return { type, triggering, negated, parameter, result: conditionResultOf(state) };
+      return { type, triggering, negated, parameter, result: decodeConditionResult(state) };
     });
 }
 
-function conditionResultOf(state: number): UnitCondition['result'] {
+function decodeConditionResult(state: number): UnitCondition['result'] {
   if (state > 0) return 'met';
   return state < 0 ? 'unmet' : 'untested';
 }

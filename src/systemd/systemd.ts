@@ -65,7 +65,7 @@ export interface UnitFile {
 }
 
 /** Says whether a program owns a D-Bus name, and whether the bus can start such a program on demand. */
-export interface NameState {
+interface NameState {
   readonly owned: boolean;
   /** True if the bus starts the owner of this name at the first call. */
   readonly activatable: boolean;

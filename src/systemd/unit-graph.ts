@@ -5,10 +5,10 @@ import type { Systemd, UnitFacts } from './systemd.ts';
 export type FactsOf = (unit: string) => Promise<UnitFacts>;
 
 export function askOnce(systemd: Systemd): FactsOf {
-  const asked = new Map<string, Promise<UnitFacts>>();
+  const cache = new Map<string, Promise<UnitFacts>>();
   return unit => {
-    const facts = asked.get(unit) ?? systemd.unit(unit);
-    asked.set(unit, facts);
+    const facts = cache.get(unit) ?? systemd.unit(unit);
+    cache.set(unit, facts);
     return facts;
   };
 }
@@ -19,9 +19,9 @@ export function askOnce(systemd: Systemd): FactsOf {
  */
 export async function reach(
   starts: readonly string[],
-  factsOf: FactsOf,
+  readUnit: FactsOf,
   next: (facts: UnitFacts) => readonly string[],
 ): Promise<ReadonlySet<string>> {
-  const ways = await walk(starts, level => Promise.all(level.map(async unit => next(await factsOf(unit)))));
-  return new Set(ways.keys());
+  const paths = await walk(starts, level => Promise.all(level.map(async unit => next(await readUnit(unit)))));
+  return new Set(paths.keys());
 }

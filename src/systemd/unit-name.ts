@@ -13,9 +13,9 @@ export const unitTypes = [
   'slice',
   'scope',
 ] as const;
-export type UnitType = (typeof unitTypes)[number];
+type UnitType = (typeof unitTypes)[number];
 
-const longest = 255;
+const maxNameLength = 255;
 
 /** Returns the part after the last dot, or undefined if that is not a unit type. */
 export function unitType(name: string): UnitType | undefined {
@@ -35,7 +35,7 @@ export function completeUnitName(name: string): string {
 export function isUnitName(name: string): boolean {
   const prefix = name.slice(0, name.lastIndexOf('.'));
   const hasValidPrefix = /^[\w:.\\-][\w:.\\@-]*$/.test(prefix) && !prefix.endsWith('@');
-  return hasValidPrefix && unitType(name) !== undefined && name.length <= longest;
+  return hasValidPrefix && unitType(name) !== undefined && name.length <= maxNameLength;
 }
 
 /**
@@ -72,17 +72,17 @@ export function pathOfUnit(name: string): string {
 }
 
 function nameFromPath(path: string, type: UnitType): string | undefined {
-  const escaped = path.slice(1).replace(/^\.|[^\w:./]/gu, character => inHex(character, '\\x'));
+  const escaped = path.slice(1).replace(/^\.|[^\w:./]/gu, character => escapeAsHex(character, '\\x'));
   const name = `${path === '/' ? '-' : escaped.replaceAll('/', '-')}.${type}`;
-  return name.length <= longest ? name : undefined;
+  return name.length <= maxNameLength ? name : undefined;
 }
 
 /** Returns the D-Bus object path of a unit, as sd_bus_path_encode() makes it. */
 export function unitPath(name: string): string {
-  return `/org/freedesktop/systemd1/unit/${name.replace(/^\d|[^A-Za-z0-9]/gu, character => inHex(character, '_'))}`;
+  return `/org/freedesktop/systemd1/unit/${name.replace(/^\d|[^A-Za-z0-9]/gu, character => escapeAsHex(character, '_'))}`;
 }
 
 /** Escapes a character by writing each of its UTF-8 bytes as `prefix` and two hex digits, as in `\x2d`. */
-function inHex(character: string, prefix: string): string {
+function escapeAsHex(character: string, prefix: string): string {
   return Buffer.from(character).toString('hex').replace(/../g, `${prefix}$&`);
 }

@@ -20,7 +20,7 @@ export async function pathsIn(folders: readonly string[], files: Pick<Files, 'li
     listed
       .toReversed()
       .flat()
-      .toSorted(([one], [other]) => Number(one > other) - Number(one < other)),
+      .toSorted(([first], [second]) => Number(first > second) - Number(first < second)),
   );
 }
 

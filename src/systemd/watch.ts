@@ -101,8 +101,8 @@ const maxPatterns = 10;
  * For this many milliseconds after muster queries a unit, it assumes that its own query caused any UnitNew signal for
  * that unit. It then delays reading the unit again.
  */
-const ownLoads = 500;
-const ownLoadsDelay = 50;
+const ownLoadWindowMs = 500;
+const ownLoadDelayMs = 50;
 /**
  * How many milliseconds after a JobRemoved signal muster reads the unit again. Most jobs need no such read, because
  * systemd has reported the unit's new state by then.
@@ -118,7 +118,7 @@ const loadedRule = `${signalsOf.manager},member='UnitNew'`;
 export class UnitWatch extends Watch<UnitState> {
   protected isSame = isSameState;
   readonly #byPath = new Map<string, Set<WatchedUnit>>();
-  readonly #fresh: WatchedUnit[] = [];
+  readonly #unread: WatchedUnit[] = [];
   /**
    * The names of watched units that systemd has loaded (UnitNew) since muster last read them, and that muster must
    * therefore read again.
@@ -141,8 +141,8 @@ export class UnitWatch extends Watch<UnitState> {
       this.#endedJobs.add(id);
       this.#endedTimer ??= setTimeout(() => this.#readAfterJobs(), endedJobDelay);
     });
-    manager.events.on('unitChanged', (path, of, changed) => {
-      if (of !== interfaces.unit) return;
+    manager.events.on('unitChanged', (path, interfaceName, changed) => {
+      if (interfaceName !== interfaces.unit) return;
       for (const [watched, state] of this.#knownAt(path)) {
         const wasAbsent = state.loadState === 'not-found' && state.activeState === 'inactive';
         this.settle(watched, applyChange(state, changed));
@@ -154,8 +154,8 @@ export class UnitWatch extends Watch<UnitState> {
     manager.events.on('unitLoaded', path => {
       for (const [{ readAt = 0 }, { id }] of this.#knownAt(path)) {
         this.#loaded.add(id);
-        if (performance.now() - readAt >= ownLoads) queueMicrotask(() => this.#readLoaded());
-        else this.#loadedTimer ??= setTimeout(() => this.#readLoaded(), ownLoadsDelay);
+        if (performance.now() - readAt >= ownLoadWindowMs) queueMicrotask(() => this.#readLoaded());
+        else this.#loadedTimer ??= setTimeout(() => this.#readLoaded(), ownLoadDelayMs);
       }
     });
   }
@@ -167,10 +167,10 @@ export class UnitWatch extends Watch<UnitState> {
   }
 
   protected begin(watched: WatchedUnit): void {
-    this.#place(watched, unitPath(watched.name));
-    this.#fresh.push(watched);
-    if (this.#fresh.length > 1) return;
-    setImmediate(() => this.read(this.#fresh.splice(0).filter(fresh => this.all.get(fresh.name) === fresh)));
+    this.#indexByPath(watched, unitPath(watched.name));
+    this.#unread.push(watched);
+    if (this.#unread.length > 1) return;
+    setImmediate(() => this.read(this.#unread.splice(0).filter(fresh => this.all.get(fresh.name) === fresh)));
   }
 
   /**
@@ -185,31 +185,31 @@ export class UnitWatch extends Watch<UnitState> {
 
   protected read(units = [...this.all.values()]): void {
     for (const watched of units) if (!isUnitName(watched.name)) this.settle(watched, impossibleUnit(watched.name));
-    const possible = units.filter(({ name }) => isUnitName(name));
-    if (possible.length === 0) return;
+    const valid = units.filter(({ name }) => isUnitName(name));
+    if (valid.length === 0) return;
 
-    const names = possible.map(({ name }) => name);
+    const names = valid.map(({ name }) => name);
     this.manager.batch(() => {
-      this.#listen();
+      this.#subscribe();
       this.manager.send(toManager('ListUnitsByNames', 'as', names), end => {
-        if (rowsOf(end).length === names.length) this.#take(possible, rowsOf(end));
+        if (extractRows(end).length === names.length) this.#applyRows(valid, extractRows(end));
         else this.retry(end);
       });
     });
   }
 
-  #listen(): void {
+  #subscribe(): void {
     if (this.hasRuleForAll) return;
-    const unheard = [...this.#byPath.keys()].filter(path => !this.rules.has(path));
-    for (const path of unheard) this.rules.add(path);
+    const unsubscribed = [...this.#byPath.keys()].filter(path => !this.rules.has(path));
+    for (const path of unsubscribed) this.rules.add(path);
     this.hasRuleForAll = this.rules.size > maxRules;
     const rules = this.hasRuleForAll
       ? [`${changedRule},path_namespace='${managerPath}/unit'`, loadedRule]
-      : unheard.flatMap(path => [`${changedRule},path='${path}'`, `${loadedRule},arg1path='${path}'`]);
+      : unsubscribed.flatMap(path => [`${changedRule},path='${path}'`, `${loadedRule},arg1path='${path}'`]);
     for (const rule of rules) this.manager.addMatch(rule);
   }
 
-  #take(units: readonly WatchedUnit[], rows: readonly unknown[]): void {
+  #applyRows(units: readonly WatchedUnit[], rows: readonly unknown[]): void {
     const aliases: WatchedUnit[] = [];
     for (const [i, watched] of units.entries()) {
       if (this.all.get(watched.name) !== watched) continue;
@@ -217,7 +217,7 @@ export class UnitWatch extends Watch<UnitState> {
       watched.readAt = performance.now();
       if (path === watched.path || this.hasRuleForAll) this.settle(watched, state);
       else aliases.push(watched);
-      if (path !== watched.path) this.#place(watched, path);
+      if (path !== watched.path) this.#indexByPath(watched, path);
     }
     // A watched name that turned out to be an alias is read again, because muster had not yet subscribed to the real
     // unit's signals.
@@ -239,7 +239,7 @@ export class UnitWatch extends Watch<UnitState> {
     // (FNM_NOESCAPE).
     const patterns = loaded.size > maxPatterns ? [] : [...loaded];
     this.manager.send(toManager('ListUnitsByPatterns', 'asas', [], patterns), end => {
-      for (const { state, path } of rowsOf(end).map(row => decodeRow('', row))) {
+      for (const { state, path } of extractRows(end).map(row => decodeRow('', row))) {
         if (!loaded.has(state.id)) continue;
         for (const watched of this.#byPath.get(path) ?? []) this.settle(watched, { ...state, name: watched.name });
       }
@@ -258,7 +258,7 @@ export class UnitWatch extends Watch<UnitState> {
     this.read(outdated);
   }
 
-  #place(watched: WatchedUnit, path: string): void {
+  #indexByPath(watched: WatchedUnit, path: string): void {
     this.end(watched);
     watched.path = path;
     this.#byPath.set(path, new Set(this.#byPath.get(path)).add(watched));
@@ -273,7 +273,7 @@ export class UnitWatch extends Watch<UnitState> {
   }
 }
 
-function rowsOf(end: CallEnd): readonly unknown[] {
+function extractRows(end: CallEnd): readonly unknown[] {
   return end.kind === 'reply' ? (end.body[0] as readonly unknown[]) : [];
 }
 
@@ -306,7 +306,7 @@ export class NameWatch extends Watch<boolean> {
   protected read(names = [...this.all.values()]): void {
     this.manager.batch(() => {
       for (const watched of names) {
-        this.#listen(watched.name);
+        this.#subscribe(watched.name);
         this.manager.send(toBus('NameHasOwner', 's', watched.name), end => {
           if (end.kind === 'reply') this.settle(watched, end.body[0] === true);
           else this.retry(end);
@@ -315,7 +315,7 @@ export class NameWatch extends Watch<boolean> {
     });
   }
 
-  #listen(name: string): void {
+  #subscribe(name: string): void {
     if (this.hasRuleForAll || this.rules.has(name)) return;
     this.hasRuleForAll = this.all.size > maxRules;
     this.manager.addMatch(this.hasRuleForAll ? signalsOf.owners : `${signalsOf.owners},arg0='${name}'`);

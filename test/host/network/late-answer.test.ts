@@ -6,7 +6,7 @@ vi.mock(import('node:dns/promises'), async original => ({ ...(await original()),
 
 // Files share what they have loaded: this one needs its own, and leaves none of it to others.
 vi.resetModules();
-const { hostNetwork, lookUp } = await import('../../../src/host/network.ts');
+const { hostNetwork, resolveWithSystemResolver } = await import('../../../src/host/network.ts');
 afterAll(() => {
   vi.doUnmock('node:dns/promises');
   vi.resetModules();
@@ -21,7 +21,7 @@ test('an answer that takes longer than anybody waits serves the next looks, whil
     calls.push(call);
     return call.promise;
   });
-  const ask = (signal = new AbortController().signal) => lookUp('nas.example.com', 0, signal);
+  const ask = (signal = new AbortController().signal) => resolveWithSystemResolver('nas.example.com', 0, signal);
   const answer = async (address: string) => {
     calls.at(-1)?.resolve([{ address, family: 4 }]);
     await new Promise(setImmediate);
