@@ -4,7 +4,7 @@ import type { Systemd, UnitFacts } from './systemd.ts';
 
 export type FactsOf = (unit: string) => Promise<UnitFacts>;
 
-export function askOnce(systemd: Systemd): FactsOf {
+export function askOnce(systemd: Pick<Systemd, 'unit'>): FactsOf {
   const cache = new Map<string, Promise<UnitFacts>>();
   return unit => {
     const facts = cache.get(unit) ?? systemd.unit(unit);

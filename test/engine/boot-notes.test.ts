@@ -10,13 +10,13 @@ test.each([
   { when: 'right after it was given up', file: optional, time: 20_500, warns: true },
   { when: 'long after it was given up', file: optional, time: 60_000, warns: false },
 ])('a prerequisite is met $when, so muster names the units after the boot: $warns', async ({ file, time, warns }) => {
-  const one = await lateBy(time, { file, enabled: [afterBoot] });
-  await one.run('up');
-  expect((await reportOf(one)).includes(`a unit that waited with the boot: ${afterBoot.name}`)).toBe(warns);
+  const node = await lateBy(time, { file, enabled: [afterBoot] });
+  await node.run('up');
+  expect((await reportOf(node)).includes(`a unit that waited with the boot: ${afterBoot.name}`)).toBe(warns);
 });
 
 test('without a unit after the boot there is no such warning', async () => {
-  const one = await lateBy(91_000);
-  await one.run('up');
-  expect(await reportOf(one)).not.toContain('met-after-boot');
+  const node = await lateBy(91_000);
+  await node.run('up');
+  expect(await reportOf(node)).not.toContain('met-after-boot');
 });

@@ -22,12 +22,12 @@ const login: VirtualUnit = { name: 'login.service', type: 'oneshot', remainAfter
 const waitsForLogin = (more = '') => `version: 1\nprerequisites: [${login.name}]\n${more}`;
 
 /** Runs muster.service as systemd does, and returns the times at which the boot ended and pacemaker started. */
-async function timesOf(one: Boot): Promise<number[]> {
-  while ((await one.run('up')).code === 124) await one.pass(1000);
-  return startsOfAll(one, [multiUser, pacemaker]).flat();
+async function timesOf(node: Boot): Promise<number[]> {
+  while ((await node.run('up')).code === 124) await node.pass(1000);
+  return startsOfAll(node, [multiUser, pacemaker]).flat();
 }
 
-describe('the boot ends', () => {
+describe('the boot stops waiting', () => {
   test.each([
     ['after 90s', '', 90_000],
     ['after `bootWait`', 'bootWait: 2min\n', 120_000],
@@ -38,9 +38,9 @@ describe('the boot ends', () => {
   });
 
   test.each([20_000, 200_000])('as usual with the signals of systemd 239, if the data is %i ms late', async late => {
-    const one = await lateBy(late);
-    one.world.systemd.sendOnlySignalsOf239();
-    const [ended = 0, started = 0] = await timesOf(one);
+    const node = await lateBy(late);
+    node.world.systemd.sendOnlySignalsOf239();
+    const [ended = 0, started = 0] = await timesOf(node);
     expect(ended - Math.min(late, 90_000)).toBeLessThan(1000);
     expect(started - late).toBeLessThan(1000);
   });
@@ -56,28 +56,28 @@ describe('the boot ends', () => {
   });
 
   test('at once if the unit of a prerequisite waits for the gate through a target', async () => {
-    const one = await boot({ file: `version: 1\nprerequisites: [${afterBoot.name}]\n`, enabled: [afterBoot] });
-    expect(await timesOf(one)).toEqual([3000, 3300]);
+    const node = await boot({ file: `version: 1\nprerequisites: [${afterBoot.name}]\n`, enabled: [afterBoot] });
+    expect(await timesOf(node)).toEqual([3000, 3300]);
   });
 
   test.each([
     ['at once in the pause after a crash', 'running', [3000, 60_300]],
     ['with the cluster if an orderly stop has spared the node that pause', 'clean', [20_300, 20_300]],
   ])('%s', async (_, mark, times) => {
-    const one = await lateBy(20_000, { file: waitsForData('rejoin: { pause: 60s }\n') });
-    one.stores.put(`${guardFolder}/${mark}`, 'run-1\n');
-    expect(await timesOf(one)).toEqual(times);
+    const node = await lateBy(20_000, { file: waitsForData('rejoin: { pause: 60s }\n') });
+    node.stores.put(`${guardFolder}/${mark}`, 'run-1\n');
+    expect(await timesOf(node)).toEqual(times);
   });
 
   test('at once if a daemon has lost its job', async () => {
-    const one = await lateBy(60_000);
-    one.at(10_000, () => one.world.systemd.stopAlone(pacemaker));
-    expect(await timesOf(one)).toEqual([10_000, 60_300]);
+    const node = await lateBy(60_000);
+    node.at(10_000, () => node.world.systemd.stopAlone(pacemaker));
+    expect(await timesOf(node)).toEqual([10_000, 60_300]);
   });
 
-  test.each<[string, (one: Boot) => void]>([
-    ['/run is full', one => one.stores.fail(runFolder, 'ENOSPC')],
-    ['an older version has shut the gate', one => one.world.systemd.vanish(bootTarget)],
+  test.each<[string, (node: Boot) => void]>([
+    ['/run is full', node => node.stores.fail(runFolder, 'ENOSPC')],
+    ['an older version has shut the gate', node => node.world.systemd.vanish(bootTarget)],
     [
       'an edited unit reports no request',
       ({ world }) => {
@@ -86,9 +86,9 @@ describe('the boot ends', () => {
       },
     ],
   ])('at once if %s, because a request might block', async (_, arrange) => {
-    const one = await lateBy(60_000);
-    arrange(one);
-    expect(await timesOf(one)).toEqual([3000, 60_300]);
+    const node = await lateBy(60_000);
+    arrange(node);
+    expect(await timesOf(node)).toEqual([3000, 60_300]);
   });
 
   test('at once if a daemon does not want muster-unpark.service', async () => {
@@ -96,46 +96,46 @@ describe('the boot ends', () => {
   });
 });
 
-describe('across attempts', () => {
+describe('across restarts of muster.service', () => {
   test.each([
     ['a login that works at the second try costs no order', '', 30_000, 30_300],
     ['the deadline of the file still ends the boot', 'deadline: 20s\n', 30_000, 20_010],
     ['the 90s count on', '', 200_000, 90_010],
   ])('%s', async (_, more, repairedAt, endsAt) => {
-    const one = await boot({ file: waitsForLogin(more), enabled: [login], daemons: { pcsd: { starts: [{}] } } });
-    one.systemctl(repairedAt, 'start', login.name);
-    expect(await timesOf(one)).toEqual([endsAt, repairedAt + 300]);
+    const node = await boot({ file: waitsForLogin(more), enabled: [login], daemons: { pcsd: { starts: [{}] } } });
+    node.systemctl(repairedAt, 'start', login.name);
+    expect(await timesOf(node)).toEqual([endsAt, repairedAt + 300]);
   });
 
-  test('a pcsd behind the gate ends the boot, because each attempt has to start it', async () => {
-    const one = await boot({ file: waitsForLogin(), enabled: [login], daemons: { pcsd: { after: [pacemaker] } } });
-    await one.run('up');
-    expect(one.world.host.clock.now()).toBeLessThan(3000);
+  test('a pcsd behind the gate causes parking, because each invocation has to start it', async () => {
+    const node = await boot({ file: waitsForLogin(), enabled: [login], daemons: { pcsd: { after: [pacemaker] } } });
+    await node.run('up');
+    expect(node.world.host.clock.now()).toBeLessThan(3000);
   });
 });
 
 describe('a request for a daemon', () => {
   test.each([corosync, pacemaker])('lets the whole cluster through at once: %s', async unit => {
-    const one = await lateBy(60_000, { enabled: [follows] });
-    one.systemctl(10_100, 'start', unit);
-    expect([await timesOf(one), one.startsOf(follows.name)]).toEqual([[10_400, 10_400], [10_400]]);
-    expect(await reportOf(one)).not.toContain('corosync-alone');
+    const node = await lateBy(60_000, { enabled: [follows] });
+    node.systemctl(10_100, 'start', unit);
+    expect([await timesOf(node), node.startsOf(follows.name)]).toEqual([[10_400, 10_400], [10_400]]);
+    expect(await reportOf(node)).not.toContain('corosync-alone');
   });
 
   test('skips no prerequisite in the first seconds, and does not block the boot', async () => {
-    const one = await lateBy(60_000);
-    one.systemctl(1000, 'start', pacemaker);
-    expect(await timesOf(one)).toEqual([3000, 60_300]);
+    const node = await lateBy(60_000);
+    node.systemctl(1000, 'start', pacemaker);
+    expect(await timesOf(node)).toEqual([3000, 60_300]);
   });
 
-  test('is heard by the fallback from the same moment on', async () => {
-    const one = await lateBy(60_000);
-    const run = await one.begin('up');
-    await one.pass(2999);
-    expect(await readWaitRecord(one.ports)).toBeUndefined();
-    await one.pass(1);
-    const [gate] = await one.world.systemd.list([gateUnit]);
-    expect(await readWaitRecord(one.ports)).toEqual({ gateJob: gate?.job?.id, since: 0 });
+  test('is accepted by the fallback from the same moment on', async () => {
+    const node = await lateBy(60_000);
+    const run = await node.begin('up');
+    await node.pass(2999);
+    expect(await readWaitRecord(node.ports)).toBeUndefined();
+    await node.pass(1);
+    const [gate] = await node.world.systemd.list([gateUnit]);
+    expect(await readWaitRecord(node.ports)).toEqual({ gateJob: gate?.job?.id, since: 0 });
     await run.end();
   });
 });
@@ -147,12 +147,12 @@ test('a boot waits only once, even if the gate shuts again before systemd has fi
     initially: 'starting',
     starts: [{ ends: 'never' }],
   };
-  const one = await lateBy(60_000, { units: [hangs] });
-  one.systemctl(1000, 'start', pacemaker);
-  one.at(10_000, () => one.isolate());
-  const run = await one.begin('up');
-  await one.pass(13_000);
-  expect(await one.queued(gateUnit, pacemaker)).toEqual([]);
+  const node = await lateBy(60_000, { units: [hangs] });
+  node.systemctl(1000, 'start', pacemaker);
+  node.at(10_000, () => node.isolate());
+  const run = await node.begin('up');
+  await node.pass(13_000);
+  expect(await node.queued(gateUnit, pacemaker)).toEqual([]);
   await run.end();
 });
 
@@ -165,7 +165,7 @@ test.each([
   expect(await timesOf(node)).toEqual([endsAt, 200_300]);
 });
 
-describe('beside a unit that delays multi-user.target for 15s, the boot ends', () => {
+describe('beside a unit that delays multi-user.target for 15s, the boot stops waiting', () => {
   const store: VirtualUnit = {
     name: 'store.service',
     type: 'oneshot',

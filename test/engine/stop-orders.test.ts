@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { fallbackUnit, noOrderNote, waitingTarget } from '../../src/gate/units.ts';
 import { clusterDaemons, corosync, pacemaker, pacemakerRemote } from '../../src/cluster/units.ts';
-import { failsAtFirst, lateBy, multiUser, needs, startsOfAll, waitsForData, withSbd } from '../gate/support/boot.ts';
+import { failsAtFirst, lateBy, multiUser, needs, startsOfAll, withSbd } from '../gate/support/boot.ts';
 import { event } from './support/needs.ts';
 import { schedules, type Schedule } from './support/schedule.ts';
 import { bringsUp, onlyPcsd } from './support/stories.ts';
@@ -16,7 +16,9 @@ const stopCluster = ({ systemd }: World) => {
 const target = { name: waitingTarget, partOf: clusterDaemons };
 /** muster.service has pulled the target in. */
 const withTarget = (all: readonly Schedule[]) =>
-  schedules(all.map(one => ({ ...one, units: [{ ...target, initially: 'active' }, ...(one.units ?? [])] })));
+  schedules(
+    all.map(schedule => ({ ...schedule, units: [{ ...target, initially: 'active' }, ...(schedule.units ?? [])] })),
+  );
 
 describe('a cluster that somebody stops while a boot waits', () => {
   withTarget([
@@ -109,10 +111,10 @@ describe('a cluster that somebody has stopped while no run listened', () => {
   const nextAttempt = start(waitingTarget);
 
   withTarget([
-    { ...boot, title: 'is not started by the first attempt', earlier: after(watch, stopCluster), comes: stays },
+    { ...boot, title: 'is not started by the first invocation', earlier: after(watch, stopCluster), comes: stays },
     {
       ...boot,
-      title: 'is not started by the next attempt',
+      title: 'is not started by the next invocation',
       attempt: 2,
       earlier: after(watch, stopCluster, nextAttempt),
       comes: stays,
@@ -133,7 +135,7 @@ describe('a cluster that somebody has stopped while no run listened', () => {
     },
     {
       ...boot,
-      title: 'is started if somebody has started muster since, which then counts its attempts on',
+      title: 'is started if somebody has started muster since, which then counts its invocations on',
       attempt: 2,
       earlier: after(stopCluster, watch, nextAttempt),
       comes: bringsUp('4s'),
@@ -143,20 +145,20 @@ describe('a cluster that somebody has stopped while no run listened', () => {
 
 describe.each([
   { phase: 'the boot waits', time: 10_000 },
-  { phase: 'the boot has ended', time: 100_000 },
+  { phase: 'the jobs are parked', time: 100_000 },
 ])('when $phase', ({ time }) => {
-  test.each([corosync, pacemaker])('a stop of %s holds the node, and the boot ends', async unit => {
-    const one = await lateBy(200_000, withSbd);
-    one.systemctl(time, 'stop', unit);
-    expect((await one.run('up')).code).toBe(3);
-    expect(startsOfAll(one, [corosync, multiUser])).toEqual([[], [Math.min(time, 90_000)]]);
+  test.each([corosync, pacemaker])('a stop of %s holds the node, and multi-user.target is reached', async unit => {
+    const node = await lateBy(200_000, withSbd);
+    node.systemctl(time, 'stop', unit);
+    expect((await node.run('up')).code).toBe(3);
+    expect(startsOfAll(node, [corosync, multiUser])).toEqual([[], [Math.min(time, 90_000)]]);
   });
 
-  test('a stop of a daemon that this node does not use is no order, but the next stop is', async () => {
-    const one = await lateBy(200_000, { units: [{ name: pacemakerRemote }] });
-    one.systemctl(time, 'stop', pacemakerRemote);
-    one.systemctl(time + 5000, 'stop', pacemakerRemote, pacemaker);
-    expect([(await one.run('up')).code, one.world.host.clock.now()]).toEqual([3, time + 5200]);
+  test('a stop of a daemon that this node does not use is no stop request, but the next stop is', async () => {
+    const node = await lateBy(200_000, { units: [{ name: pacemakerRemote }] });
+    node.systemctl(time, 'stop', pacemakerRemote);
+    node.systemctl(time + 5000, 'stop', pacemakerRemote, pacemaker);
+    expect([(await node.run('up')).code, node.world.host.clock.now()]).toEqual([3, time + 5200]);
   });
 
   test.each([
@@ -165,89 +167,46 @@ describe.each([
     { by: 'a person', status: 'ok installed', units: [pacemaker], code: 3 },
     { by: 'pcs during an upgrade', status: 'ok unpacked', units: [pacemaker, corosync], code: 3 },
   ])('a stop by $by ends the run with $code', async ({ status, units, code }) => {
-    const one = await lateBy(200_000);
-    one.world.host.commands.answer(['dpkg-query', '--status', 'pacemaker'], { stdout: `Status: install ${status}\n` });
-    one.systemctl(time, 'stop', ...units);
-    expect((await one.run('up')).code).toBe(code);
+    const node = await lateBy(200_000);
+    node.world.host.commands.answer(['dpkg-query', '--status', 'pacemaker'], { stdout: `Status: install ${status}\n` });
+    node.systemctl(time, 'stop', ...units);
+    expect((await node.run('up')).code).toBe(code);
   });
 
   test('a start right after a stop wins, and brings back the unit that has lost its job', async () => {
-    const one = await lateBy(200_000, { enabled: [needs] });
-    one.world.systemd.delaySignals(5);
-    one.systemctl(time + 100, 'stop', pacemaker);
-    one.systemctl(time + 101, 'start', pacemaker);
-    expect((await one.run('up')).code).toBe(0);
+    const node = await lateBy(200_000, { enabled: [needs] });
+    node.world.systemd.delaySignals(5);
+    node.systemctl(time + 100, 'stop', pacemaker);
+    node.systemctl(time + 101, 'start', pacemaker);
+    expect((await node.run('up')).code).toBe(0);
     expect(
-      startsOfAll(one, [pacemaker, needs.name])
+      startsOfAll(node, [pacemaker, needs.name])
         .flat()
         .filter(at => at < time + 1000),
     ).toHaveLength(2);
   });
 });
 
-describe('a unit that pacemaker requires', () => {
-  const store = { name: 'store.service', type: 'simple' } as const;
-  const options = { enabled: [store, needs], daemons: { pacemaker: { requires: [corosync, store.name] } } };
-
-  test('can be stopped for a repair, and the next attempt takes that for no order either', async () => {
-    const one = await lateBy(60_000, { ...options, file: waitsForData('deadline: 30s\n') });
-    one.systemctl(10_000, 'stop', store.name);
-    one.systemctl(15_000, 'start', store.name);
-    expect([(await one.run('up')).code, (await one.run('up')).code]).toEqual([124, 0]);
-    expect(startsOfAll(one, [pacemaker, needs.name])).toEqual([[60_300], [60_300]]);
-  });
-
-  test.each(['bindsTo', 'requisite', 'partOf'])('can be stopped for a repair if the dependency is %s', async key => {
-    const daemons = { pacemaker: { [key]: [store.name] } };
-    const one = await lateBy(60_000, { units: [{ ...store, initially: 'active' }], daemons });
-    one.systemctl(10_000, 'stop', store.name);
-    one.systemctl(15_000, 'start', store.name);
-    expect([(await one.run('up')).code, one.startsOf(pacemaker)]).toEqual([0, [60_300]]);
-  });
-
-  test('can be stopped for a repair before muster has begun', async () => {
-    const one = await lateBy(60_000, options);
-    one.systemctl(1000, 'stop', store.name);
-    await one.pass(2000);
-    expect((await one.run('up')).code).toBe(0);
-  });
-
-  test('does not hide a stop of the cluster in the same command', async () => {
-    const one = await lateBy(60_000, options);
-    one.systemctl(10_000, 'stop', store.name);
-    one.systemctl(10_005, 'stop', pacemaker);
-    expect((await one.run('up')).code).toBe(3);
-  });
-
-  test('does not hide a stop of the cluster by starting just before it', async () => {
-    const one = await lateBy(60_000, options);
-    one.at(5000, () => one.world.systemd.vanish(store.name));
-    one.systemctl(10_000, 'start', store.name);
-    one.systemctl(10_100, 'stop', pacemaker);
-    expect((await one.run('up')).code).toBe(3);
-  });
+test('a later stop counts even if the fallback was killed while it parked', async () => {
+  const node = await lateBy(200_000);
+  node.stores.put(noOrderNote, 'Infinity\n');
+  node.systemctl(100_000, 'stop', corosync);
+  expect((await node.run('up')).code).toBe(3);
 });
 
-test('a fallback that was killed while it parked silences no later stop', async () => {
-  const one = await lateBy(200_000);
-  one.stores.put(noOrderNote, 'Infinity\n');
-  one.systemctl(100_000, 'stop', corosync);
-  expect((await one.run('up')).code).toBe(3);
-});
-
-test('the stops with which the fallback parks the jobs are no order', async () => {
-  const one = await lateBy(60_000);
-  one.at(9999, () => one.stores.put(noOrderNote, 'Infinity\n'));
-  one.systemctl(10_000, 'stop', corosync);
-  expect([(await one.run('up')).code, one.startsOf(pacemaker)]).toEqual([0, [60_300]]);
+test('the stops with which the fallback parks the jobs are no stop request', async () => {
+  const node = await lateBy(60_000);
+  node.at(9999, () => node.stores.put(noOrderNote, 'Infinity\n'));
+  node.systemctl(10_000, 'stop', corosync);
+  expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([0, [60_300]]);
 });
 
 test.each(['corosync', 'pacemaker'])(
   'a stop in the pause before another attempt of %s holds the node',
   async daemon => {
-    const one = await lateBy(5000, { daemons: { [daemon]: failsAtFirst } });
-    one.systemctl(5900, 'stop', pacemaker);
-    expect([(await one.run('up')).code, one.startsOf(pacemaker)]).toEqual([3, []]);
+    const node = await lateBy(5000, { daemons: { [daemon]: failsAtFirst } });
+    node.systemctl(5900, 'stop', pacemaker);
+    expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
   },
 );
 
@@ -266,18 +225,18 @@ test('a stop holds the node if it comes after the prerequisites, while muster st
 });
 
 test('a stop of pacemaker while corosync starts holds the node', async () => {
-  const one = await lateBy(5000);
-  one.systemctl(5100, 'stop', pacemaker);
-  expect([(await one.run('up')).code, one.startsOf(pacemaker)]).toEqual([3, []]);
+  const node = await lateBy(5000);
+  node.systemctl(5100, 'stop', pacemaker);
+  expect([(await node.run('up')).code, node.startsOf(pacemaker)]).toEqual([3, []]);
 });
 
 test.each([
   { what: 'still runs', type: 'simple', code: 3 },
   { what: 'has ended', type: 'oneshot', code: 0 },
 ] as const)('a conflicting unit that was started on a parked node and $what gives $code', async ({ type, code }) => {
-  const one = await lateBy(200_000, { units: [{ name: 'maintenance.service', type, conflicts: [pacemaker] }] });
-  one.systemctl(100_000, 'start', 'maintenance.service');
-  expect((await one.run('up')).code).toBe(code);
+  const node = await lateBy(200_000, { units: [{ name: 'maintenance.service', type, conflicts: [pacemaker] }] });
+  node.systemctl(100_000, 'start', 'maintenance.service');
+  expect((await node.run('up')).code).toBe(code);
 });
 
 test.each([
@@ -285,11 +244,11 @@ test.each([
   { command: 'muster up', trigger: 'manual', pulledIn: [] },
 ] as const)('a later `$command` overrules a conflicting unit', async ({ trigger, pulledIn }) => {
   const rival = { name: 'maintenance.service', conflicts: [pacemaker] };
-  const one = await lateBy(200_000, { units: [rival, { name: fallbackUnit }] });
-  one.systemctl(100_000, 'start', rival.name);
-  expect((await one.run('up')).code).toBe(3);
-  one.systemctl(210_000, 'start', ...pulledIn);
-  await one.pass(20_000);
-  one.trigger = trigger;
-  expect([(await one.run('up')).code, one.startsOf(pacemaker).length]).toEqual([0, 1]);
+  const node = await lateBy(200_000, { units: [rival, { name: fallbackUnit }] });
+  node.systemctl(100_000, 'start', rival.name);
+  expect((await node.run('up')).code).toBe(3);
+  node.systemctl(210_000, 'start', ...pulledIn);
+  await node.pass(20_000);
+  node.trigger = trigger;
+  expect([(await node.run('up')).code, node.startsOf(pacemaker).length]).toEqual([0, 1]);
 });

@@ -11,14 +11,14 @@ async function look(options: BootOptions, units = [corosync, pacemaker, pcsd]): 
   const { systemd } = (await boot(options)).world;
   const services = units.map(unit => ({ unit, evenIfHeld: unit === pcsd }));
   const found = await unitsBehindTheGate(await jobsBehindTheGate(systemd), services, systemd);
-  return new Map(found.map(one => [one.unit, one]));
+  return new Map(found.map(queued => [queued.unit, queued]));
 }
 
 test('an open gate has no jobs behind it', async () => {
-  const one = await boot();
-  await one.world.systemd.stopAlone(gateUnit);
-  await one.pass(0);
-  expect((await jobsBehindTheGate(one.world.systemd)).size).toBe(0);
+  const node = await boot();
+  await node.world.systemd.stopAlone(gateUnit);
+  await node.pass(0);
+  expect((await jobsBehindTheGate(node.world.systemd)).size).toBe(0);
 });
 
 test('each unit comes after all that it waits for', async () => {
@@ -53,7 +53,9 @@ describe('the role of a unit', () => {
 
 test('sbd comes with corosync, and the daemons themselves do not', async () => {
   const found = await look(withSbd);
-  expect([...found.values()].filter(one => one.comesWithDaemon)).toMatchObject([{ unit: sbdUnit, isAtGate: true }]);
+  expect([...found.values()].filter(queued => queued.comesWithDaemon)).toMatchObject([
+    { unit: sbdUnit, isAtGate: true },
+  ]);
 });
 
 test('a unit is late if it follows or pulls in a later service, and so is what follows that unit', async () => {
@@ -70,7 +72,7 @@ test('a unit is late if it follows or pulls in a later service, and so is what f
   expect(late.toSorted()).toEqual(['after-app.service', 'after-that.service', 'pulls-app.service']);
 });
 
-describe('the walk', () => {
+describe('the search for jobs behind the gate', () => {
   test.each([
     'systemd-user-sessions.service',
     'ssh.service',
@@ -118,8 +120,8 @@ describe('the walk', () => {
   });
 
   test('leaves out a running unit that has a start job', async () => {
-    const one = await boot({ units: [{ ...follows, initially: 'active' }] });
-    const { systemd } = one.world;
+    const node = await boot({ units: [{ ...follows, initially: 'active' }] });
+    const { systemd } = node.world;
     systemd.administrator.start(follows.name);
     const graph = await jobsBehindTheGate(systemd);
     expect(graph.has(follows.name)).toBe(true);

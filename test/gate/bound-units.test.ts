@@ -17,7 +17,7 @@ test.each([0, 2000])('a stop of a bound unit that takes %i ms to start outlasts 
   expect(node.world.systemd.activeUnits([needs.name, agent.name])).toEqual([needs.name]);
 });
 
-test('a stop of the cluster does not cost a bound unit its start that somebody has stopped and started', async () => {
+test('a bound unit that somebody has restarted comes back after a stop of the cluster', async () => {
   const part: VirtualUnit = { ...needs, requires: [], partOf: [pacemaker] };
   const node = await lateBy(60_000, { enabled: [part, agent] });
   node.systemctl(10_100, 'stop', agent.name);

@@ -22,8 +22,8 @@ test.each<[string, boolean, Case]>([
   ['corosync is the only daemon, and enabled', false, { services: [corosync], linked: [corosync] }],
   ['pacemaker_remote is disabled', true, { services: [pacemakerRemote], linked: [pacemaker] }],
   ['the file has no daemon', false, { services: [pcsd] }],
-])('if %s, the answer is %s', async (_, isDisabled, given) => {
-  const { services = [corosync, pacemaker], linked = [], hasMark = true, unitFileState = 'disabled' } = given;
+])('if %s, the answer is %s', async (_, isDisabled, setup) => {
+  const { services = [corosync, pacemaker], linked = [], hasMark = true, unitFileState = 'disabled' } = setup;
   const units = [{ name: pacemakerRemote }];
   const { host, ports } = createWorld({
     needs: {},
@@ -34,7 +34,7 @@ test.each<[string, boolean, Case]>([
   });
   await Promise.all([enabledMark, ...services.map(bootLink)].map(path => host.files.remove(path)));
   if (hasMark) host.files.put(enabledMark);
-  if (given.diskFails) host.files.fail(enabledMark, 'input/output error');
+  if (setup.diskFails) host.files.fail(enabledMark, 'input/output error');
   // These links point at nothing, and count all the same.
   for (const unit of linked) host.files.put(bootLink(unit), { type: 'symlink', target: '/gone' });
   expect(await isClusterDisabled({ services: services.map(unit => ({ unit })) }, ports)).toBe(isDisabled);

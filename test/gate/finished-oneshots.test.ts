@@ -17,14 +17,14 @@ function requiring(unit: VirtualUnit, more: Partial<VirtualUnit> = {}): BootOpti
   };
 }
 
-test('a finished oneshot gets a condition that only a mark of this boot fails', async () => {
-  const one = await boot(requiring(route));
-  await spareFinishedOneshots([corosync, pacemaker], one.ports);
-  const marks = await pathInThisBoot('finished', one.ports);
-  expect(one.stores.text('/run/systemd/system/route.service.d/60-muster-once.conf')).toContain(
+test('a finished oneshot gets a condition that only a flag of this boot fails', async () => {
+  const node = await boot(requiring(route));
+  await spareFinishedOneshots([corosync, pacemaker], node.ports);
+  const marks = await pathInThisBoot('finished', node.ports);
+  expect(node.stores.text('/run/systemd/system/route.service.d/60-muster-once.conf')).toContain(
     `After=muster-once.service\nConditionPathExists=!${marks}/%n\n`,
   );
-  expect([one.stores.text(list), one.world.systemd.requests.map(({ method }) => method)]).toEqual([
+  expect([node.stores.text(list), node.world.systemd.requests.map(({ method }) => method)]).toEqual([
     'route.service\n',
     ['reload'],
   ]);
@@ -35,9 +35,9 @@ test.each<[string, VirtualUnit]>([
   ['a daemon', { ...route, type: 'notify', starts: [{ takes: 1000 }] }],
   ['one that only an active unit pulls in', { name: 'up.target', wants: [route.name] }],
 ])('%s costs no reload', async (_, unit) => {
-  const one = await boot(requiring(unit));
-  await spareFinishedOneshots([corosync, pacemaker], one.ports);
-  expect([one.stores.names(), one.requests()]).toEqual([[], []]);
+  const node = await boot(requiring(unit));
+  await spareFinishedOneshots([corosync, pacemaker], node.ports);
+  expect([node.stores.names(), node.requests()]).toEqual([[], []]);
 });
 
 test.each([
@@ -45,20 +45,20 @@ test.each([
   { when: 'a wait in which somebody may request the cluster', time: 10_000, corosync: {}, listed: 'route.service\n' },
   { when: 'another attempt of corosync', time: 0, corosync: failsAtFirst, listed: 'route.service\n' },
 ])('$when lists $listed', async ({ time, corosync, listed }) => {
-  const one = await lateBy(time, requiring(route, corosync));
-  expect([(await one.run('up')).code, one.stores.text(list)]).toEqual([0, listed]);
+  const node = await lateBy(time, requiring(route, corosync));
+  expect([(await node.run('up')).code, node.stores.text(list)]).toEqual([0, listed]);
 });
 
 test('a refused reload keeps neither the boot nor the cluster waiting', async () => {
-  const one = await lateBy(200_000, requiring(route));
-  one.world.systemd.reload = () => Promise.reject(new SystemdError('systemd-late'));
-  await one.run('up');
-  expect(startsOfAll(one, [multiUser, pacemaker])).toEqual([[90_000], [200_300]]);
+  const node = await lateBy(200_000, requiring(route));
+  node.world.systemd.reload = () => Promise.reject(new SystemdError('systemd-late'));
+  await node.run('up');
+  expect(startsOfAll(node, [multiUser, pacemaker])).toEqual([[90_000], [200_300]]);
 });
 
 test('a oneshot that is still queued is listed too, because it may finish before the cluster starts', async () => {
   const slow: VirtualUnit = { name: 'slow.service', before: [route.name], starts: [{ takes: 20_000 }] };
-  const one = await boot({ ...requiring(route), enabled: [slow] });
-  await spareFinishedOneshots([corosync, pacemaker], one.ports);
-  expect([await one.queued(route.name), one.stores.text(list)]).toEqual([[route.name], 'route.service\n']);
+  const node = await boot({ ...requiring(route), enabled: [slow] });
+  await spareFinishedOneshots([corosync, pacemaker], node.ports);
+  expect([await node.queued(route.name), node.stores.text(list)]).toEqual([[route.name], 'route.service\n']);
 });

@@ -21,7 +21,7 @@ const late: ParkedUnit = {
 };
 const mark = `${runFolder}/unpark`;
 
-test('the list has the lines that the fallback reads, and the mark only while a unit of the site is on it', async () => {
+test('the list has the lines that the fallback reads, and the unpark flag only while a unit of the site is on it', async () => {
   const { ports, stores } = await boot();
   const list = `${runFolder}/parked.${(await ports.systemd.unit('sysinit.target')).invocationId}`;
   await writeParked([own, late], ports);
@@ -44,12 +44,12 @@ test('a line with an unknown role is left out', async () => {
 });
 
 test('the list does not outlive a soft-reboot', async () => {
-  const one = await boot();
-  await writeParked([own, late], one.ports);
-  one.world.systemd.vanish('sysinit.target');
-  one.world.systemd.administrator.start('sysinit.target');
-  await one.pass(0);
-  const nextProcess = { ...one.ports, systemd: { ...one.ports.systemd } };
+  const node = await boot();
+  await writeParked([own, late], node.ports);
+  node.world.systemd.vanish('sysinit.target');
+  node.world.systemd.administrator.start('sysinit.target');
+  await node.pass(0);
+  const nextProcess = { ...node.ports, systemd: { ...node.ports.systemd } };
   expect(await readParked(nextProcess)).toEqual([]);
 });
 
@@ -60,13 +60,13 @@ test('a full /run fails neither writing nor reading', async () => {
   expect(await readParked(ports)).toEqual([]);
 });
 
-test('a parked service of the file needs the mark too, or `pcs cluster start` would leave it down', async () => {
+test('a parked service of the file needs the unpark flag too, or `pcs cluster start` would leave it down', async () => {
   const { ports, stores } = await boot();
   await writeParked([own, { ...own, unit: 'agent.service' }], ports);
   expect(stores.text(mark)).toBe('');
 });
 
-test('a list of units that still have their jobs delays no start by the mark', async () => {
+test('units that still have their jobs set no unpark flag', async () => {
   const { ports, stores } = await boot();
   await writeList([own, late], ports);
   expect([await readParked(ports), stores.text(mark)]).toEqual([[own, late], undefined]);

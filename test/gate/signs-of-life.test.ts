@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { giveSignsOfLife, signLine } from '../../src/gate/signs-of-life.ts';
+import { giveSignsOfLife } from '../../src/gate/signs-of-life.ts';
 import { seconds } from '../engine/support/times.ts';
 import { createWorld } from '../engine/support/world.ts';
 
 /** How long each file call and each step of the gate takes. */
 type Delays = Readonly<{ files?: number; gate?: number }>;
 
-/** The signs until `end`, with a bus that is away between the two times. */
+/** The heartbeats until `end`, with a bus that is away between the two times. */
 async function signsUntil(end: number, [from, to]: readonly number[] = [], delays: Delays = {}): Promise<string[]> {
   const { ports, systemd, host } = createWorld({ needs: {}, daemons: {}, units: [], cluster: {}, cmdline: '' });
   const { clock } = host;
@@ -31,11 +31,11 @@ async function signsUntil(end: number, [from, to]: readonly number[] = [], delay
   return signs;
 }
 
-test('a muster that ends within 3s gives no sign', async () => {
+test('a muster that ends within 3s writes no heartbeat', async () => {
   expect(await signsUntil(2999)).toEqual([]);
 });
 
-test('the first sign comes after 3s, and then one every 5s', async () => {
+test('the first heartbeat comes after 3s, and then one every 5s', async () => {
   expect(await signsUntil(14_000)).toEqual(['3s alive', '8s alive', '13s alive']);
 });
 
@@ -48,27 +48,23 @@ test('a bus that has answered gets its usual time to come back', async () => {
   expect(await signsUntil(34_000, [4000])).toEqual(['3s alive', '33s unable']);
 });
 
-test('an answer that comes after the end gives no sign, which would replace the last one', async () => {
+test('an answer that comes after the end writes no heartbeat, which would replace the last one', async () => {
   expect(await signsUntil(9000, [4000, 10_000])).toEqual(['3s alive']);
 });
 
-test('no sign comes while the file calls of muster are stuck', async () => {
+test('no heartbeat comes while the file calls of muster are stuck', async () => {
   expect(await signsUntil(300_000, [], { files: 200_000 })).toHaveLength(1);
 });
 
-test('slow file calls only delay the signs', async () => {
+test('slow file calls only delay the heartbeats', async () => {
   expect(await signsUntil(30_000, [], { files: 10_000 })).toEqual(['13s alive', '28s alive']);
 });
 
-test('the signs stop a minute after the gate got stuck, and return with it', async () => {
+test('the heartbeats stop a minute after the gate got stuck, and return with it', async () => {
   const signs = await signsUntil(205_000, [], { gate: 199_000 });
   expect(signs.slice(-2)).toEqual([`${seconds(63_000)} alive`, `${seconds(203_000)} alive`]);
 });
 
-test('slow steps of the gate cost no sign', async () => {
+test('slow steps of the gate cost no heartbeat', async () => {
   expect(await signsUntil(300_000, [], { gate: 59_000 })).toEqual(await signsUntil(300_000));
-});
-
-test('a line has three words, also without an id', () => {
-  expect([signLine('alive', 7, 'abc'), signLine('ended', 8, '')]).toEqual(['alive 7 abc\n', 'ended 8 none\n']);
 });

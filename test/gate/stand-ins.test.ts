@@ -7,17 +7,17 @@ const part = { ...follows, name: 'part.service', partOf: [follows.name] };
 const enabled = [follows, part, needs];
 const names = enabled.map(({ name }) => name);
 
-test('a parked unit that is stopped between two attempts stays down with its part', async () => {
-  const one = await lateBy(60_000, { file: waitsForData('deadline: 10s\n'), enabled });
-  await one.run('up');
-  one.systemctl(10_500, 'stop', follows.name);
-  await one.pass(1000);
-  expect((await one.run('status')).out).toContain(`systemctl start ${part.name} ${follows.name}`);
-  await one.run('up');
-  expect(startsOfAll(one, names)).toEqual([[], [], [60_300]]);
+test('a parked unit that is stopped between two invocations stays down with its part', async () => {
+  const node = await lateBy(60_000, { file: waitsForData('deadline: 10s\n'), enabled });
+  await node.run('up');
+  node.systemctl(10_500, 'stop', follows.name);
+  await node.pass(1000);
+  expect((await node.run('status')).out).toContain(`systemctl start ${part.name} ${follows.name}`);
+  await node.run('up');
+  expect(startsOfAll(node, names)).toEqual([[], [], [60_300]]);
 });
 
-test('a short wait leaves no stand-in, and costs no reload', async () => {
+test('a short wait leaves no stop marker, and costs no reload', async () => {
   const node = await lateBy(1000, { enabled });
   await node.run('up');
   expect(node.world.systemd.activeUnits(names.map(standInOf))).toEqual([]);
@@ -25,23 +25,23 @@ test('a short wait leaves no stand-in, and costs no reload', async () => {
 });
 
 test('a stop and a start of a parked unit keep no other one down', async () => {
-  const one = await lateBy(200_000, { enabled });
-  one.systemctl(100_000, 'stop', follows.name);
-  one.systemctl(101_000, 'start', follows.name);
-  await one.run('up');
-  expect(one.startsOf(part.name)).toEqual([200_300]);
+  const node = await lateBy(200_000, { enabled });
+  node.systemctl(100_000, 'stop', follows.name);
+  node.systemctl(101_000, 'start', follows.name);
+  await node.run('up');
+  expect(node.startsOf(part.name)).toEqual([200_300]);
 });
 
 test('a stop of the cluster in the middle of parking drops no unit', async () => {
-  const one = await lateBy(200_000, { enabled: [needs] });
-  const { systemd } = one.world;
+  const node = await lateBy(200_000, { enabled: [needs] });
+  const { systemd } = node.world;
   const stopAlone = systemd.stopAlone.bind(systemd);
   systemd.stopAlone = unit => {
     if (unit === needs.name) systemd.administrator.stop(pacemaker);
     return stopAlone(unit);
   };
-  expect((await one.run('up')).code).toBe(3);
-  one.trigger = 'manual';
-  await one.run('up');
-  expect(one.startsOf(needs.name)).toEqual([200_300]);
+  expect((await node.run('up')).code).toBe(3);
+  node.trigger = 'manual';
+  await node.run('up');
+  expect(node.startsOf(needs.name)).toEqual([200_300]);
 });

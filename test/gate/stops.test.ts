@@ -120,7 +120,7 @@ test('before systemd 249, a unit that has lost its job to its requirement stays 
   expect((await node.run('status')).out).toContain(`systemctl start ${shop.name}`);
 });
 
-test('a stop counts that comes just before muster starts the stand-in again', async () => {
+test('a stop counts that comes just before muster starts the stop marker again', async () => {
   const node = await lateBy(60_000, { enabled });
   const { systemd } = node.world;
   const startAtOnce = systemd.startAtOnce.bind(systemd);

@@ -53,7 +53,7 @@ describe('output to a reader that may be stuck', () => {
     pipe.leave();
   });
 
-  it('keeps about 1 MiB and drops what comes then, no piece in half', async () => {
+  it('buffers about 1 MiB, and then drops whole writes', async () => {
     const pipe = stuckPipe();
     const piece = `${'y'.repeat(999)}\n`;
     for (let i = 0; i < 3000; i++) pipe.output.write(piece);
@@ -64,7 +64,7 @@ describe('output to a reader that may be stuck', () => {
     pipe.leave();
   });
 
-  it('is over when the reader goes away, whatever was not taken', async () => {
+  it('stops waiting when the reader is gone', async () => {
     const { output, leave } = stuckPipe();
     output.write('z'.repeat(200_000));
     leave();
@@ -73,7 +73,7 @@ describe('output to a reader that may be stuck', () => {
     await output.drained();
   });
 
-  it('leaves files and devices to the ordinary way: these take what they get', () => {
+  it('is not used for files and devices, which never block', () => {
     const file = opened(join(temporaryFolder(), 'file'), constants.O_WRONLY | constants.O_CREAT);
     expect([unblockedOutput(file), unblockedOutput(opened('/dev/null', constants.O_WRONLY))]).toEqual([
       undefined,

@@ -29,14 +29,14 @@ describe('watching mounts', () => {
     expect(stream.followers).toBe(0);
   });
 
-  it('tells anyway while findmnt may not listen yet, and then leaves no timer', async () => {
+  it('calls back while findmnt may not be ready yet, and then leaves no timer', async () => {
     const { clock, abort, changed } = setUp();
     await clock.advance(60_000);
     expect([changed.mock.calls.length, clock.pending()]).toEqual([2, 0]);
     abort.abort();
   });
 
-  it('goes on without findmnt by telling every two seconds, and takes it up again', async () => {
+  it('calls back every two seconds without findmnt, and restarts it', async () => {
     const { clock, stream, abort, changed } = setUp();
     stream.end('could not be started (ENOENT)');
     await clock.advance(2000);

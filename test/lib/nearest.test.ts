@@ -21,7 +21,7 @@ describe('the word that was most likely meant', () => {
     expect(nearest(typed, words)).toBe(expected);
   });
 
-  it('takes the first of equals', () => {
+  it('is the first of equally close candidates', () => {
     expect(nearest('ab', ['ac', 'ad'])).toBe('ac');
   });
 });

@@ -8,7 +8,7 @@ import {
   withoutPiecesOf,
 } from '../../src/lib/redact.ts';
 
-describe('what is secret in a text is hidden', () => {
+describe('redacting a text', () => {
   it.each([
     ['https://admin:hunter2@nas.example.com/x', 'https://***@nas.example.com/x'],
     ['https://t0ken@nas.example.com/x', 'https://***@nas.example.com/x'],
@@ -53,13 +53,13 @@ describe('what is secret in a text is hidden', () => {
     'Bearer authentication is wanted',
   ])('%j stays', text => expect(redact(text)).toBe(text));
 
-  it('in place, where columns count', () => {
+  it('can keep the length, so that columns stay in place', () => {
     const text = 'a: [curl, --password, "né e", "https://u:p@h/?k=v\n"]';
     expect(redact(text, sameLength)).toHaveLength(text.length);
     expect(redact(text, sameLength)).toBe('a: [curl, --password, *** **, "https://***@h/?k=*\n"]');
   });
 
-  it('in no time, whatever the text', () => {
+  it('stays fast on any input', () => {
     const texts = ['a'.repeat(5e4), '-p'.repeat(2e4), 'x://'.repeat(2e4), 'password '.repeat(5e3), ':'.repeat(5e4)];
     for (const text of texts) {
       // The time on the clock depends on what else this machine runs.
@@ -70,7 +70,7 @@ describe('what is secret in a text is hidden', () => {
   });
 });
 
-describe('of the arguments of a command', () => {
+describe('redacting the arguments of a command', () => {
   it.each([
     [
       ['check', '--password', 'two words', 'x'],
@@ -110,7 +110,7 @@ describe('of the arguments of a command', () => {
     ],
   ])('%j', (words, expected) => expect(redactWords(words)).toEqual(expected));
 
-  it('what they print does not tell them either', () => {
+  it('also hides those secrets in the output', () => {
     const words = ['check', '--password', 'hunter2', '-u', 'me:longer', 'https://u:p@h/?q=word'];
     expect(redactOutput('no: hunter2, (longer) at https://u:p@h for word', words)).toBe(
       'no: ***, (***) at https://***@h for ***',

@@ -42,7 +42,7 @@ test.each([
   ['curly quotes', pcsd, saved(text => text.replace('="', '=\u201d')), 'line 3 of … has a curly quote'],
   ['a comment behind the value', pcsd, saved(text => text.replace('2225', '2225 # TLS')), 'line 2 of … has a comment'],
   ['Latin-1 in a value', pcsd, saved(text => text.replace('=a', '=\u00e4'), 'latin1'), 'line 4 of … is not UTF-8'],
-])('%s in %s are named, and the command mends them', (_, file, save, message) => {
+])('%s in %s are named, and the command fixes them', (_, file, save, message) => {
   const folder = mkdtempSync(join(tmpdir(), 'saved-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const copy = join(folder, 'file');

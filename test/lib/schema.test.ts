@@ -36,7 +36,7 @@ describe('a duration in the file', () => {
     expect(result.error?.issues[0]?.message).toMatch(message);
   });
 
-  it('can be nothing, or must be some length, where that is said', () => {
+  it('respects the minimum of its field, which may be zero', () => {
     expect(duration(0).parse('0s')).toBe(0);
     expect(duration(1000).safeParse('999ms').error?.issues[0]?.message).toBe('`999ms` is too short: at least 1s');
   });

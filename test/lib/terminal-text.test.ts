@@ -29,7 +29,7 @@ describe('text of unknown origin on a terminal', () => {
     expect(columnsOf(character)).toBe(columns);
   });
 
-  it('takes no character for a narrow one that is none, where it does not look closely', () => {
+  it('uses the fast path only for characters of one column', () => {
     const others = /[\p{Mn}\p{Me}\p{Cf}\p{Emoji_Presentation}\p{Script=Han}\p{Script=Hangul}\u3000-\uffff]/u;
     const unicode = Array.from({ length: 0x3000 }, (_, code) => String.fromCharCode(code));
     const wrong = unicode.filter(character => columnsOf(character) === 1 && others.test(character));

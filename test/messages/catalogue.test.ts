@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { labelled, UserError, wordsOf } from '../../src/messages/catalogue.ts';
 
 describe('a message', () => {
-  test('has its facts in their places, each as it is', () => {
+  test('fills its placeholders with the literal values', () => {
     const reason = 'a $& {reason}';
     expect(wordsOf('systemd-refused', { purpose: 'stop a.service', reason })).toBe(
       'systemd refused to stop a.service: a $& {reason}',

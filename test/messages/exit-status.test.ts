@@ -105,17 +105,17 @@ const cases: readonly Case[] = [
 
 describe('muster up ends with', () => {
   test.each(cases)('$code: $title', async ({ node: options, arrange, code, outcome, says, requests }) => {
-    const one = node(options);
-    arrange?.(one);
-    const ended = await one.run('up');
-    expect({ code: ended.code, requests: one.requests().filter(line => !line.startsWith('reset')) }).toEqual({
+    const machine = node(options);
+    arrange?.(machine);
+    const ended = await machine.run('up');
+    expect({ code: ended.code, requests: machine.requests().filter(line => !line.startsWith('reset')) }).toEqual({
       code,
       requests: requests ?? ['start pcsd'],
     });
     expect(ended.out).toMatch(says);
-    expect(kept(one)).toMatchObject([{ outcome, exitCode: code }]);
-    expect(one.locks.size).toBe(0);
-    expect(one.connections.open).toBe(0);
+    expect(kept(machine)).toMatchObject([{ outcome, exitCode: code }]);
+    expect(machine.locks.size).toBe(0);
+    expect(machine.connections.open).toBe(0);
   });
 
   test.each<Case>([
@@ -123,11 +123,11 @@ describe('muster up ends with', () => {
     { title: 'not root', node: { system: { userId: 1000 } }, code: 2, says: /run it as root/ },
     { title: 'an invalid file', node: { file: 'version: 2\n' }, code: 78, says: /muster\.yaml:1:10: / },
   ])('$code, before anything is touched: $title', async ({ node: options, argv = [], code, says }) => {
-    const one = node(options);
-    const ended = await one.run('up', ...argv);
+    const machine = node(options);
+    const ended = await machine.run('up', ...argv);
     expect([ended.code, ended.out]).toEqual([code, '']);
     expect(ended.err).toMatch(says);
-    expect([one.connections.open, one.stores.names(), one.requests()]).toEqual([0, [], []]);
+    expect([machine.connections.open, machine.stores.names(), machine.requests()]).toEqual([0, [], []]);
   });
 });
 
@@ -148,30 +148,35 @@ describe('muster check ends with', () => {
     },
     { title: 'something required is broken', node: { file: waits('unit: no.service') }, code: 1, says: /broken +data/ },
   ])('$code: $title', async ({ node: options, code, says }) => {
-    const one = node(options);
-    const ended = await one.run('check');
+    const machine = node(options);
+    const ended = await machine.run('check');
     expect([ended.code, ended.err]).toEqual([code, '']);
     expect(ended.out).toMatch(says);
-    expect([one.requests(), one.stores.names(), one.locks.size, one.connections.open]).toEqual([[], [], 0, 0]);
+    expect([machine.requests(), machine.stores.names(), machine.locks.size, machine.connections.open]).toEqual([
+      [],
+      [],
+      0,
+      0,
+    ]);
   });
 });
 
-describe('a look ends at once with a signal', () => {
+describe('a read-only command ends at once on a signal', () => {
   test.each([
     ['status', 'SIGINT', 130],
     ['status', 'SIGTERM', 143],
     ['check', 'SIGINT', 130],
   ] as const)('%s, %s', async (verb, cause, code) => {
-    const one = node({
+    const machine = node({
       file: 'version: 1\nprerequisites: { slow: { command: [slow], tryTimeout: 1min } }\n',
       daemons: { corosync: { initially: 'active' }, pacemaker: { initially: 'active' } },
       cluster: { hangs: true },
     });
-    const { commands, clock } = one.world.host;
+    const { commands, clock } = machine.world.host;
     commands.answer(['slow'], { takes: Infinity });
-    clock.schedule(2000, () => one.world.signal(cause));
-    expect(await one.run(verb)).toEqual({ code, out: '', err: '' });
-    expect([clock.now(), commands.running, one.connections.open]).toEqual([2000, 0, 0]);
+    clock.schedule(2000, () => machine.world.signal(cause));
+    expect(await machine.run(verb)).toEqual({ code, out: '', err: '' });
+    expect([clock.now(), commands.running, machine.connections.open]).toEqual([2000, 0, 0]);
   });
 });
 

@@ -14,7 +14,7 @@ export function describeExpectedStarts(open: () => Promise<World>): void {
     });
     afterAll(() => world.close());
 
-    it.each(ends)('$title', each => expectEnd(world, each));
+    it.each(ends)('$title', end => expectEnd(world, end));
 
     it('after a loss of the bus, too', async () => {
       await world.loseBus();

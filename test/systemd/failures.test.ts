@@ -39,7 +39,7 @@ test('one of the conditions with `|` has to hold, and other kinds may', async ()
   expect(await unmet([a, { ...path, triggering: true }], 'quiet\n')).toBeUndefined();
 });
 
-test('a unit without such a condition is not worth reading a file', async () => {
+test('reads no file for a unit without such a condition', async () => {
   expect(
     await unmetKernelCondition({ conditions: [path] }, files({ '/run/systemd/container': new Error('read') })),
   ).toBe(undefined);

@@ -10,7 +10,7 @@ export function describeNames(open: () => Promise<World>): void {
     });
     afterAll(() => world.close());
 
-    it('is told as owned or not at first, and then each change, and nothing twice', async () => {
+    it('is reported as owned or not at first, and then each change, and nothing twice', async () => {
       const told = watchName(world, 'com.example.Watched');
       await told.until(1);
       await world.takeName('com.example.Watched');
@@ -23,7 +23,7 @@ export function describeNames(open: () => Promise<World>): void {
       told.stop();
     });
 
-    it('that has an owner already is told at once, to whoever begins to watch it', async () => {
+    it('that has an owner already is reported at once, to whoever begins to watch it', async () => {
       await world.takeName('com.example.Taken');
       const first = watchName(world, 'com.example.Taken');
       await first.until(1);
@@ -66,10 +66,10 @@ export function describeNames(open: () => Promise<World>): void {
       await world.pass(100);
       expect(told.all).toEqual([true, false, true]);
       expect(late.all.at(-1)).toBe(true);
-      for (const each of [told, late]) each.stop();
+      for (const watcher of [told, late]) watcher.stop();
     });
 
-    it('is told through a re-exec of systemd', async () => {
+    it('is reported through a re-exec of systemd', async () => {
       const told = watchName(world, 'com.example.Steady');
       await told.until(1);
       await world.daemonReexec();
@@ -79,7 +79,7 @@ export function describeNames(open: () => Promise<World>): void {
       told.stop();
     });
 
-    it('of each of 80 names tells that name', async () => {
+    it('is reported to its own listener among 80 names', async () => {
       const names = Array.from({ length: 80 }, (_, i) => `com.example.Many${i}`);
       const all = names.map(name => watchName(world, name));
       for (const told of all) await told.until(1);

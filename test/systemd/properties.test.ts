@@ -61,7 +61,7 @@ describe('what systemd sends', () => {
       { ActiveState: 'inactive' },
       { loadState: 'not-found' },
     ],
-  ])('a change tells of %s', (_, before, changed, after) => {
+  ])('a change reports %s', (_, before, changed, after) => {
     expect(applyChange(before, changed)).toMatchObject(after);
   });
 
@@ -157,7 +157,7 @@ describe('a command beside the main one', () => {
       { ExecStartPre: [ran('check', 0)], ExecStopPost: [ranLater('tidy', 0)] },
       'has no program that can be executed (exit status 203)',
     ],
-  ])('is told from what systemd 239 keeps of an earlier start: %#', (service, fact) => {
+  ])('is not confused with what systemd 239 keeps of an earlier start: %#', (service, fact) => {
     expect(factOf({ ...firstStart, ...service })).toBe(fact);
   });
 });

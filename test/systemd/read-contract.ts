@@ -55,7 +55,7 @@ export function describeReading(open: () => Promise<World>): void {
       expect(await world.wait(world.systemd.list([]))).toEqual([]);
     });
 
-    it('tells all of a unit', async () => {
+    it('returns all details of a unit', async () => {
       await ended(world, 'second.service');
       const second = await world.wait(world.systemd.details('second.service'));
       expect(second).toMatchObject({
@@ -76,7 +76,7 @@ export function describeReading(open: () => Promise<World>): void {
       expect(second.service?.lastPid).toBeGreaterThan(0);
     });
 
-    it('tells a part of it as it tells all', async () => {
+    it('returns the same values in partial and full reads', async () => {
       const { service, ...facts } = await world.wait(world.systemd.details('second.service'));
       expect(await world.wait(world.systemd.unit('second.service'))).toMatchObject(facts);
       expect(service).toMatchObject({ ...(await world.wait(world.systemd.settings('second.service'))) });
@@ -90,7 +90,7 @@ export function describeReading(open: () => Promise<World>): void {
       expect(await world.wait(world.systemd.order('nowhere.service', 'after'))).toEqual([]);
     });
 
-    it('tells of units that cannot be loaded', async () => {
+    it('reports units that cannot be loaded', async () => {
       const missing = await world.wait(world.systemd.details('nowhere.service'));
       expect(missing).toMatchObject({ loadState: 'not-found', activeState: 'inactive' });
       expect(missing.loadError).toContain('nowhere.service not found');
@@ -130,7 +130,7 @@ export function describeReading(open: () => Promise<World>): void {
       expect(second?.activeState).toBe('inactive');
     });
 
-    it('resets a failure, which can still be told from a success; a unit without one is no error', async () => {
+    it('resets a failure, which still differs from a success; a unit without one is no error', async () => {
       for (const name of ['referring', 'finishing', 'failing']) await ended(world, `${name}.service`);
       expect(await world.wait(world.systemd.failedUnits())).toContain('failing.service');
       await world.wait(world.systemd.resetFailed('failing.service'));

@@ -32,7 +32,7 @@ export function describeRestarts(open: () => Promise<World>): void {
       told.stop();
     });
 
-    it('that is due and a start are one: the job is done with it, then (systemd 252) or at once (257)', async () => {
+    it('that is pending merges with a start, after its delay (systemd 252) or at once (257)', async () => {
       const starts = [{ ends: { exitStatus: 1 } }, {}] as const;
       await write({ name: 'due.service', type: 'notify', restartAfter: 600, starts });
       expect((await ended(world, 'due.service')).result).toBe('failed');

@@ -19,7 +19,7 @@ export function describeShutdown(open: () => Promise<World>): void {
     });
     afterAll(() => world.close());
 
-    it('is told by the job of shutdown.target, cancels what is queued, and refuses each start from then on', async () => {
+    it('is reported by the job of shutdown.target, cancels what is queued, and refuses each start from then on', async () => {
       await ended(world, 'lingering.service');
       const lengthy = await jobOf(world, 'lengthy.service');
       const queued = await jobOf(world, 'queued.service');

@@ -28,7 +28,7 @@ export function describeSlowBus(open: () => Promise<World>): void {
       return slow;
     };
 
-    it('that carries all late: a job has ended when its signals are here, and a watch tells each change in its order', async () => {
+    it('that delays all messages: a job has ended when its signals are here, and a watch reports each change in its order', async () => {
       const slow = await slowly(400, 400);
       const told = watch(slow, 'told-late.service');
       await told.until(({ activeState }) => activeState === 'inactive');
@@ -40,7 +40,7 @@ export function describeSlowBus(open: () => Promise<World>): void {
       await slow.close();
     });
 
-    it('that carries all late: a failure is told with its reason', async () => {
+    it('that delays all messages: a failure is reported with its reason', async () => {
       const slow = await slowly(300, 300);
       expect(await ended(slow, 'fails-later.service')).toMatchObject({
         result: 'failed',
@@ -59,7 +59,7 @@ export function describeSlowBus(open: () => Promise<World>): void {
       await slow.close();
     });
 
-    it('that carries all late: a refusal is told', async () => {
+    it('that delays all messages: a refusal is reported', async () => {
       const slow = await slowly(300, 300);
       const request = await slow.wait(slow.systemd.start('masked.service'));
       expect(request).toMatchObject({ refused: { error: 'UnitMasked' } });

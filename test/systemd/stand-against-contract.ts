@@ -64,15 +64,15 @@ const standingAgainst: readonly StandingAgainst[] = [
 
 /** What a job of somebody else's means for a start that would undo it. */
 export function describeStandingAgainst(open: () => Promise<World>): void {
-  describe('a start against the job of another', () => {
+  describe('a start that conflicts with a queued job', () => {
     let world: World;
     beforeAll(async () => {
       world = await open();
     });
     afterAll(() => world.close());
 
-    it.each(standingAgainst)('is refused while $title, and which job that is can be told', async scene => {
-      const { units, running, stops = [], starts = [], asked, inTheWay } = scene;
+    it.each(standingAgainst)('is refused while $title, and which job that is can be reported', async conflict => {
+      const { units, running, stops = [], starts = [], asked, inTheWay } = conflict;
       await world.write(...units);
       await world.daemonReload();
       for (const unit of running) await ended(world, unit);
@@ -96,7 +96,7 @@ export function describeStandingAgainst(open: () => Promise<World>): void {
       expect(await world.wait(world.systemd.list(['wanted.service']))).toMatchObject([{ activeState: 'inactive' }]);
     });
 
-    it('is taken again as soon as the job that stood against it has ended', async () => {
+    it('is accepted once the conflicting job has ended', async () => {
       await world.write(
         simple('helper.service', { stopTakes: 200 }),
         simple('helped.service', { requires: ['helper.service'], after: ['helper.service'] }),

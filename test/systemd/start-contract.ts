@@ -71,7 +71,7 @@ export function describeStarts(open: () => Promise<World>): void {
     });
     afterAll(() => world.close());
 
-    it.each(ends)('$title', each => expectEnd(world, each));
+    it.each(ends)('$title', end => expectEnd(world, end));
 
     it.each(refusals)('is refused: $title', async ({ start, error, message = '' }) => {
       const request = await world.wait(world.systemd.start(start));
@@ -148,7 +148,7 @@ export function describeStarts(open: () => Promise<World>): void {
       expect((await world.wait(job.ended)).result).toBe('canceled');
     });
 
-    it('waits in the queue behind a unit that it is ordered after, which is told', async () => {
+    it('waits in the queue behind a unit that it is ordered after, which is reported', async () => {
       await world.write(
         oneshot('ahead.service', { starts: [{ takes: 400 }] }),
         oneshot('behind.service', { after: ['ahead.service'], remainAfterExit: true }),

@@ -69,19 +69,19 @@ export const ends: readonly EndCase[] = [
     unit: { activeState: 'inactive', service: { result: 'exec-condition' } },
   },
   {
-    title: 'an unmet assertion is told by the job',
+    title: 'an unmet assertion is reported by the job',
     units: [oneshot('asserting.service', { starts: [{ ends: 'assert-unmet' }] })],
     result: 'assert',
     unit: { activeState: 'inactive', assertResult: false, asserts: [{ type: 'AssertPathExists', result: 'unmet' }] },
   },
   {
-    title: 'a failure is told with its exit status',
+    title: 'a failure is reported with its exit status',
     units: [failing],
     result: 'failed',
     unit: { activeState: 'failed', service: { result: 'exit-code', mainExitCode: 1, mainExitStatus: 7 } },
   },
   {
-    title: 'a death by signal is told with the signal',
+    title: 'a death by signal is reported with the signal',
     units: [oneshot('killed.service', { starts: [{ ends: { signal: 9 } }] })],
     result: 'failed',
     unit: { activeState: 'failed', service: { result: 'signal', mainExitCode: 2, mainExitStatus: 9 } },

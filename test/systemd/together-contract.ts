@@ -88,7 +88,7 @@ export function describeStartsTogether(open: () => Promise<World>): void {
       expect((await world.wait(jobs.upper.ended)).result).toBe('done');
     });
 
-    it('leaves a job that has ended by the time it is followed to what its unit tells', async () => {
+    it('reports only the state of the unit if the job ended before it was followed', async () => {
       await begin({}).then(jobs => world.wait(jobs.upper.ended));
       const late = await world.wait(world.systemd.follow(below));
       expect(await world.wait(late.ended)).toMatchObject({ result: 'lost', unit: { activeState: 'active' } });

@@ -20,7 +20,7 @@ export function describeWatches(open: () => Promise<World>): void {
       await world.daemonReload();
     };
 
-    it('tells the state at first and then each change, and nothing twice', async () => {
+    it('reports the state at first and then each change, and nothing twice', async () => {
       await write(notifying('watched.service'));
       const told = watch(world, 'watched.service');
       await told.until(({ activeState }) => activeState === 'inactive');
@@ -32,7 +32,7 @@ export function describeWatches(open: () => Promise<World>): void {
       told.stop();
     });
 
-    it('tells the job that waits for its unit', async () => {
+    it('reports the job that waits for its unit', async () => {
       await write(
         { name: 'gate.service', type: 'oneshot', starts: [{ takes: 300 }] },
         simple('queued.service', { after: ['gate.service'] }),
@@ -47,7 +47,7 @@ export function describeWatches(open: () => Promise<World>): void {
       told.stop();
     });
 
-    it('tells a death', async () => {
+    it('reports a death', async () => {
       await write(simple('mortal.service'));
       await ended(world, 'mortal.service');
       const told = watch(world, 'mortal.service');
@@ -73,7 +73,7 @@ export function describeWatches(open: () => Promise<World>): void {
       told.stop();
     });
 
-    it('stops telling on abort, and other watches of the same unit go on', async () => {
+    it('stops reporting on abort, and other watches of the same unit go on', async () => {
       await write(simple('shared.service'));
       const stopped = watch(world, 'shared.service');
       const going = watch(world, 'shared.service');
@@ -86,7 +86,7 @@ export function describeWatches(open: () => Promise<World>): void {
       going.stop();
     });
 
-    it('tells that a unit is missing, and that it is there after a reload', async () => {
+    it('reports that a unit is missing, and that it is there after a reload', async () => {
       const told = watch(world, 'coming.service');
       await told.until(({ loadState }) => loadState === 'not-found');
       await write(simple('coming.service'));
@@ -96,7 +96,7 @@ export function describeWatches(open: () => Promise<World>): void {
       told.stop();
     });
 
-    it('tells that a unit was masked, and that it is not any more', async () => {
+    it('reports that a unit was masked, and that it is not any more', async () => {
       await write({ name: 'veiled.service', loadState: 'masked' });
       const told = watch(world, 'veiled.service');
       await told.until(({ loadState }) => loadState === 'masked');
@@ -105,7 +105,7 @@ export function describeWatches(open: () => Promise<World>): void {
       told.stop();
     });
 
-    it('of an alias tells of the unit behind it', async () => {
+    it('of an alias reports the unit behind it', async () => {
       await write(notifying('real.service'), { ...notifying('real-two.service'), aliases: ['nick.service'] });
       const told = watch(world, 'nick.service');
       await told.until(() => true);
@@ -116,7 +116,7 @@ export function describeWatches(open: () => Promise<World>): void {
     });
 
     it.each(['soon', 'later'])(
-      'tells of a mount that is made %s, without a unit file and without a reload, and of its end',
+      'reports a mount that is made %s, without a unit file and without a reload, and of its end',
       async name => {
         const told = watch(world, `mnt-${name}.mount`);
         await told.until(({ loadState, activeState }) => loadState === 'not-found' && activeState === 'inactive');
@@ -132,7 +132,7 @@ export function describeWatches(open: () => Promise<World>): void {
       },
     );
 
-    it('of a target that nobody has loaded yet tells that it is reached', async () => {
+    it('of a target that nobody has loaded yet reports that it is reached', async () => {
       await write({ name: 'reached.target' });
       const told = watch(world, 'reached.target');
       await ended(world, 'reached.target');
@@ -140,7 +140,7 @@ export function describeWatches(open: () => Promise<World>): void {
       told.stop();
     });
 
-    it('of a name that no unit can have tells that there is none', async () => {
+    it('of a name that no unit can have reports that there is none', async () => {
       const told = watch(world, 'no-type');
       await told.until(({ loadState }) => loadState === 'not-found');
       told.stop();
@@ -160,7 +160,7 @@ export function describeWatches(open: () => Promise<World>): void {
       told.stop();
     });
 
-    it('tells after a loss of the bus what happened meanwhile', async () => {
+    it('reports after a loss of the bus what happened meanwhile', async () => {
       await write(simple('unseen.service'));
       const told = watch(world, 'unseen.service');
       await told.until(({ activeState }) => activeState === 'inactive');
@@ -185,7 +185,7 @@ export function describeWatches(open: () => Promise<World>): void {
       told.stop();
     });
 
-    it('of each of 300 units tells that unit', async () => {
+    it('reports the right unit among 300', async () => {
       const names = Array.from({ length: 300 }, (_, i) => `many-${i}.service`);
       const all = names.map(name => watch(world, name));
       for (const told of all) await told.until(() => true);

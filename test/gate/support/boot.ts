@@ -39,7 +39,7 @@ export interface BootOptions extends NodeOptions {
 
 export interface Boot extends CliNode {
   readonly ports: Pick<Ports, 'clock' | 'files' | 'systemd'>;
-  /** The signs for the fallback, as `3s alive`. */
+  /** The heartbeats for the fallback, as `3s alive`. */
   readonly signs: readonly string[];
   /** Who runs the next command. Default: muster.service. */
   trigger: Trigger;
@@ -62,11 +62,11 @@ export interface Boot extends CliNode {
 export async function boot({ enabled = [], gated = [], units = [], ...options }: BootOptions = {}): Promise<Boot> {
   const names = [corosync, pacemaker, pcsd, ...enabled.map(({ name }) => name)];
   const never = { type: 'oneshot', starts: [{ ends: 'never' }] } as const;
-  const waitedFor = names.filter(name => !enabled.some(one => one.name === name && one.after?.includes(multiUser)));
+  const waitedFor = names.filter(name => !enabled.some(unit => unit.name === name && unit.after?.includes(multiUser)));
   const signs: string[] = [];
   let pid = 0;
   const { tree = memoryTree() } = options;
-  const one = node({
+  const machine = node({
     ...options,
     tree,
     daemons: {
@@ -99,7 +99,7 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
       ...options.system,
     },
   });
-  const { systemd, host } = one.world;
+  const { systemd, host } = machine.world;
   const { clock } = host;
   host.files.put(enabledMark);
   host.files.put(bootLink(pacemaker));
@@ -119,15 +119,16 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
   await clock.advance(0);
   pid = (await systemd.details(bootUnit)).service?.mainPid ?? 0;
 
-  // The virtual systemd knows no OnSuccess=. The order between the stand-ins keeps it from forgetting the second one.
-  for (const standIn of enabled.map(({ name }) => standInOf(name))) {
+  // The virtual systemd knows no OnSuccess=. The order between the stop markers keeps it from forgetting the second
+  // one.
+  for (const marker of enabled.map(({ name }) => standInOf(name))) {
     let wasActive = false;
     const note = (isActive: boolean): void => {
-      const next = /^OnSuccess=(.*)/m.exec(tree.text(`/run/systemd/system/${standIn}.d/70-muster.conf`) ?? '')?.[1];
+      const next = /^OnSuccess=(.*)/m.exec(tree.text(`/run/systemd/system/${marker}.d/70-muster.conf`) ?? '')?.[1];
       if (wasActive && !isActive && next !== undefined) systemd.administrator.start(next);
       wasActive = isActive;
     };
-    systemd.watch(standIn, ({ activeState }) => note(activeState === 'active'), new AbortController().signal);
+    systemd.watch(marker, ({ activeState }) => note(activeState === 'active'), new AbortController().signal);
   }
 
   const reload = systemd.reload.bind(systemd);
@@ -139,15 +140,15 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
     return reload();
   };
 
-  const ports = { clock, files: one.stores.files, systemd };
+  const ports = { clock, files: machine.stores.files, systemd };
   const booted: Boot = {
-    ...one,
-    requests: () => one.requests().filter(request => !request.includes('parked-by-muster')),
+    ...machine,
+    requests: () => machine.requests().filter(request => !request.includes('parked-by-muster')),
     ports,
     signs,
     trigger: 'boot',
     // systemd runs the jobs that a command has requested last only after its end.
-    run: (...argv) => one.run(...argv).finally(() => clock.advance(0)),
+    run: (...argv) => machine.run(...argv).finally(() => clock.advance(0)),
     pass: time => clock.advance(time),
     at: (time, action) => void clock.schedule(time - clock.now(), action),
     systemctl: (time, verb, ...all) => booted.at(time, () => all.forEach(unit => systemd.administrator[verb](unit))),
@@ -169,23 +170,23 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
 /** A file that waits for /srv/data. */
 export const waitsForData = (more = ''): string => `version: 1\nprerequisites: { data: { path: /srv/data } }\n${more}`;
 
-export function dataComes(one: Boot, time: Milliseconds): void {
-  one.at(time, () => one.world.host.files.put('/srv/data'));
+export function dataComes(machine: Boot, time: Milliseconds): void {
+  machine.at(time, () => machine.world.host.files.put('/srv/data'));
 }
 
 /** A boot whose storage comes at `time`. */
 export async function lateBy(time: Milliseconds, options: BootOptions = {}): Promise<Boot> {
-  const one = await boot({ file: waitsForData(), ...options });
-  dataComes(one, time);
-  return one;
+  const machine = await boot({ file: waitsForData(), ...options });
+  dataComes(machine, time);
+  return machine;
 }
 
-export const startsOfAll = (one: Boot, units: readonly string[]): Milliseconds[][] =>
-  units.map(unit => one.startsOf(unit));
+export const startsOfAll = (machine: Boot, units: readonly string[]): Milliseconds[][] =>
+  units.map(unit => machine.startsOf(unit));
 
-export async function reportOf(one: Boot): Promise<string> {
-  return (await one.run('report', '--format', 'json')).out;
+export async function reportOf(machine: Boot): Promise<string> {
+  return (await machine.run('report', '--format', 'json')).out;
 }
 
-export const stops = (one: Boot): string[] =>
-  one.requests().filter(request => request.startsWith('stop') && !request.endsWith('.target'));
+export const stops = (machine: Boot): string[] =>
+  machine.requests().filter(request => request.startsWith('stop') && !request.endsWith('.target'));

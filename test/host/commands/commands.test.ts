@@ -33,7 +33,7 @@ describe('running a command', () => {
     ['arguments untouched by any shell', ['echo', '$HOME', ';', '*'], { stdout: '$HOME ; *\n' }],
     ['no input', ['cat'], { stdout: '' }],
     ['the root as its folder', ['pwd'], { stdout: '/\n' }],
-  ])('tells %s', async (_what, argv, result) => expect(await run(argv)).toEqual({ ...whole, ...result }));
+  ])('reports %s', async (_what, argv, result) => expect(await run(argv)).toEqual({ ...whole, ...result }));
 
   it('gives it a fixed environment, so that it answers the same by hand and at boot', async () => {
     const { stdout } = await run(['env']);
@@ -146,14 +146,14 @@ describe('following a command', () => {
     return [lines, how];
   }
 
-  it('tells whole lines, then how it ended', async () => {
+  it('reports whole lines, then how it ended', async () => {
     expect(await follow('echo a; printf b; echo c; echo oops >&2; exit 2')).toEqual([
       ['a', 'bc', 'oops'],
       'exit 2: oops',
     ]);
   });
 
-  it('tells that it was killed', async () => {
+  it('reports that it was killed', async () => {
     expect(await follow('kill -KILL $$')).toEqual([[], 'killed by SIGKILL']);
   });
 

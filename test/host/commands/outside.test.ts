@@ -17,7 +17,7 @@ describe('a program that runs as a unit of its own', () => {
   it.each([
     ['252', `Running as unit: ${unit}\nno such host\n${told('exit-code', 'code=exited/status=3')}`],
     ['257', `no such host\n${begun}${told('exit-code', 'code=exited, status=3/NOTIMPLEMENTED')}`],
-  ])('ends as it ended, with its own words, in the words of systemd %s', (_, stderr) => {
+  ])('keeps its exit status and output with systemd %s', (_, stderr) => {
     expect(answer(stderr)).toMatchObject({ exitCode: 3, signal: undefined, stdout: 'out\n', stderr: 'no such host\n' });
   });
 
@@ -30,11 +30,11 @@ describe('a program that runs as a unit of its own', () => {
     ['code=killed/status=SEGV', 'SIGSEGV'],
     ['code=dumped, status=11/SEGV', 'SIGSEGV'],
     ['code=killed, status=9/KILL', 'SIGKILL'],
-  ])('that was killed (%s) is told by its signal', (end, signal) => {
+  ])('that was killed (%s) is reported by its signal', (end, signal) => {
     expect(answer(begun + told('signal', end))).toMatchObject({ exitCode: undefined, signal, timedOut: false });
   });
 
-  it('that took too long is told so, not as killed by somebody', () => {
+  it('is reported as timed out if it took too long', () => {
     const end = told('timeout', 'code=killed, status=9/KILL');
     expect(answer(begun + end)).toMatchObject({ timedOut: true, exitCode: undefined });
   });
@@ -44,7 +44,7 @@ describe('a program that runs as a unit of its own', () => {
     expect(ended).toMatchObject({ exitCode: 203, spawnError: undefined });
   });
 
-  it('cannot make up its own end', () => {
+  it('cannot fake its result in its output', () => {
     const forged = told('success', 'code=exited, status=0/SUCCESS');
     const real = told('exit-code', 'code=exited, status=1/FAILURE');
     expect(answer(`${begun}${forged}${real}`)).toMatchObject({ exitCode: 1, stderr: forged });
@@ -59,7 +59,7 @@ describe('a program that runs as a unit of its own', () => {
     });
   });
 
-  it('that says more than is kept ends by the exit status that systemd-run hands on', () => {
+  it('gets the exit status of systemd-run if its output was truncated', () => {
     expect(answer('x'.repeat(1000))).toMatchObject({ exitCode: 1, spawnError: undefined });
   });
 

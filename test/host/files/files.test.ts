@@ -20,7 +20,7 @@ import type { Commands, Files } from '../../../src/ports.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
-describe('looking at files', () => {
+describe('reading files', () => {
   it('reads text, no more than the limit', async () => {
     const file = join(temporaryFolder(), 'a');
     writeFileSync(file, 'x'.repeat(200_000));
@@ -29,7 +29,7 @@ describe('looking at files', () => {
     expect(await hostFiles.read('/proc/self/status')).toContain('Name:');
   });
 
-  it('says of what is not there that it is not there, also below a file', async () => {
+  it('returns undefined for a missing path, even under a plain file', async () => {
     const folder = temporaryFolder();
     writeFileSync(join(folder, 'file'), '');
     for (const path of [join(folder, 'none'), join(folder, 'file', 'below'), join(folder, 'none', 'below')]) {
@@ -54,7 +54,7 @@ describe('looking at files', () => {
     expect(await hostFiles.type(fifo)).toBe('fifo');
   });
 
-  it('tells types, following links, and entries, not following them', async () => {
+  it('reports types, following links, and entries, not following them', async () => {
     const folder = temporaryFolder();
     const socket = createServer().listen(join(folder, 'socket'));
     onTestFinished(() => void socket.close());
@@ -180,7 +180,7 @@ describe('watching a path', () => {
     await watched.until(isThere(path));
   });
 
-  it.each(['b', 'a'])('goes with a folder on the way that is replaced (%s)', async which => {
+  it.each(['b', 'a'])('follows a parent folder that is replaced (%s)', async which => {
     const folder = temporaryFolder();
     const path = join(folder, 'a', 'b', 'file');
     const moved = which === 'a' ? join(folder, 'a') : join(folder, 'a', 'b');
@@ -227,13 +227,13 @@ describe('watching a path', () => {
     expect(watched.calls).toBe(before);
   });
 
-  it('looks again from time to time at what cannot be looked at: nobody will tell that it can', async () => {
+  it('polls an unreadable path, because no event reports its recovery', async () => {
     const tooLong = join(temporaryFolder(), 'x'.repeat(300), 'file');
     const watched = watch(tooLong, createPathWatcher({ listen: () => undefined }, 1));
     await watched.until(() => Promise.resolve(watched.calls > 3));
   });
 
-  it('looks again when a mount appears or goes, which inotify does not tell', async () => {
+  it('calls back after a mount or unmount, which inotify does not report', async () => {
     const told = Promise.withResolvers<(line: string) => void>();
     const follow: Commands['follow'] = (_argv, line) => {
       told.resolve(line);
@@ -248,7 +248,7 @@ describe('watching a path', () => {
     await watched.until(() => Promise.resolve(watched.calls > before));
   });
 
-  it('looks from time to time at a file system that tells inotify nothing', async () => {
+  it('polls a file system without inotify events', async () => {
     const watched = watch('/proc/sys/kernel/nothing', createPathWatcher({ listen: () => undefined }, 1));
     await watched.until(() => Promise.resolve(watched.calls > 3));
   });

@@ -21,7 +21,7 @@ test('writes with its folders and exactly the permissions asked for, and leaves 
   expect((await readdir(at('a/b'))).sort()).toEqual(['file', 'other']);
 });
 
-test('tells a file by its SHA-256', async () => {
+test('returns the SHA-256 of a file', async () => {
   await writeFile(at('file'), 'abc', { mode: 0o640 });
   expect(await hostFiles.digest(at('file'))).toEqual({
     sha256: 'ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad',
@@ -36,7 +36,7 @@ test('a copy that fails leaves the old file and no other', async () => {
   expect(await readFile(at('file'), 'utf8')).toBe('old');
 });
 
-test('what is not there is no error, a mask or a folder in the place of a file is one', async () => {
+test('a missing file is no error, but a mask or a folder in its place is', async () => {
   await symlink('/dev/null', at('mask'));
   expect(await hostFiles.digest(at('none/of/this'))).toBeUndefined();
   expect(await hostFiles.read(at('none'))).toBeUndefined();

@@ -35,11 +35,11 @@ it.each([
   ['has a length that is none', 'HTTP/1.1 200 OK\r\nContent-Length: -1\r\n\r\n'],
   ['has two lengths', 'HTTP/1.1 200 OK\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\nab'],
   ['hides a second answer in a header', 'HTTP/1.1 200 OK\r\nx: a\0b\r\n\r\n'],
-])('an answer that %s is none', async (_, text) => {
+])('rejects a response that %s', async (_, text) => {
   expect(await askedOf(socket => socket.end(text))).not.toHaveProperty('status');
 });
 
-it('a body that promises more than it brings is no answer', async () => {
+it('rejects a body that is shorter than announced', async () => {
   const answer = await askedOf(socket => socket.end('HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\nhalf'));
   expect(answer).not.toHaveProperty('status');
 });

@@ -103,14 +103,14 @@ describe('asking a server over HTTPS', () => {
     expect(await get(`https://localhost:${port}/`, { ca: selfSigned.cert })).toEqual(untrusted);
   });
 
-  it('tells a certificate for another name, and one that has expired', async () => {
+  it('reports a certificate for another name, and one that has expired', async () => {
     const other = await listen(createHttps(authority.issued.elsewhere, hello));
     expect(await get(`https://localhost:${other}/`, { ca: authority.ca })).toMatchObject({ certificate: 'other-name' });
     const expired = await listen(createHttps(authority.issued.expired, hello));
     expect(await get(`https://localhost:${expired}/`, { ca: authority.ca })).toMatchObject({ certificate: 'expired' });
   });
 
-  it('tells that the port speaks no TLS, and that the file has no usable certificate', async () => {
+  it('reports that the port speaks no TLS, and that the file has no usable certificate', async () => {
     const port = await listen(createHttp(hello));
     expect(await get(`https://localhost:${port}/`)).toMatchObject({
       reason: expect.stringContaining('does not speak TLS') as string,

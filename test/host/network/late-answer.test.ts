@@ -13,7 +13,7 @@ afterAll(() => {
 });
 afterEach(() => vi.useRealTimers());
 
-test('an answer that takes longer than anybody waits serves the next looks, while a new one is asked for', async () => {
+test('a slow lookup is cached for later callers, and refreshed in the background', async () => {
   vi.useFakeTimers({ toFake: ['performance'] });
   const calls: PromiseWithResolvers<{ address: string; family: number }[]>[] = [];
   vi.mocked<(name: string) => Promise<unknown>>(lookup).mockImplementation(() => {

@@ -93,7 +93,7 @@ describe('connecting', () => {
     ['ERR_SSL_WRONG_VERSION_NUMBER', 'does not speak TLS, or no version of it that is still safe'],
     ['HPE_INVALID_CONSTANT', 'does not speak HTTP'],
     ['EWHATEVER', 'what it says'],
-  ])('tells %s in words', (code, words) => {
+  ])('reports %s in words', (code, words) => {
     expect(failureOf(Object.assign(new Error('what it says'), { code })).reason).toBe(words);
   });
 });
@@ -185,7 +185,7 @@ describe('a page that curl gets', () => {
   });
 });
 
-it('a knock is silent while a socket listens, and refused after it has closed', async () => {
+it('a UDP probe gets no answer from an open port, and is refused by a closed one', async () => {
   const socket = createSocket('udp4').bind(0, '127.0.0.1');
   await once(socket, 'listening');
   const target = { address: '127.0.0.1', port: socket.address().port };
@@ -198,7 +198,7 @@ it('a knock is silent while a socket listens, and refused after it has closed', 
   expect(await hostNetwork.knock(target, limit, duringTest())).toMatchObject({ reasonCode: 'refused' });
 });
 
-it('a knock comes from the given address, and fails if this machine lacks it', async () => {
+it('a UDP probe comes from the given address, and fails if this machine lacks it', async () => {
   await using socket = createSocket('udp4').bind(0, '127.0.0.1');
   await once(socket, 'listening');
   const target = { address: '127.0.0.1', port: socket.address().port };

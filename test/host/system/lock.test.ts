@@ -16,7 +16,7 @@ function lockAsEarlier(path: string): { readonly acquired: boolean; readonly des
 }
 
 describe('the lock', () => {
-  it('is had by one, who says who that is', async () => {
+  it('has one holder, whose name others can read', async () => {
     const path = join(temporaryFolder(), 'run', 'lock');
     const first = await acquireLock(path, 'pid 1 since noon');
     expect(await acquireLock(path, 'pid 2 since one')).toEqual({ acquired: false, holder: 'pid 1 since noon' });
@@ -39,7 +39,7 @@ describe('the lock', () => {
     if (lock.acquired) lock.release();
   });
 
-  it('dies with its holder, however that dies, and its last words do not stop anybody', async () => {
+  it('is free after its holder is killed, although the file still names it', async () => {
     const path = join(temporaryFolder(), 'lock');
     const lock = new URL('../../../src/host/lock.ts', import.meta.url).href;
     const program = `const { acquireLock } = await import(process.argv[1]);
@@ -93,7 +93,7 @@ describe('the lock', () => {
     if (ours.acquired) ours.release();
   });
 
-  it('is had on a full disk, where nobody can write who has it', async () => {
+  it('works on a full disk, where the holder cannot be recorded', async () => {
     const lock = await acquireLock('/dev/full', 'us');
     expect(lock.acquired).toBe(true);
     if (lock.acquired) lock.release();

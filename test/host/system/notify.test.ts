@@ -12,8 +12,8 @@ async function program(script: string): Promise<{ path: string; folder: string }
   return { path, folder };
 }
 
-describe('telling systemd', () => {
-  it('passes the assignments on as they are, and where systemd listens', async () => {
+describe('sd_notify', () => {
+  it('passes the assignments and NOTIFY_SOCKET to the program', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'muster-notify-'));
     const { path } = await program(`printf '%s\\n' "$NOTIFY_SOCKET" "$@" >${folder}/told`);
     await notifier({ NOTIFY_SOCKET: '/run/n' }, path)?.(['STATUS=waiting for "a"; $b', 'EXTEND_TIMEOUT_USEC=1']);
@@ -22,12 +22,12 @@ describe('telling systemd', () => {
     );
   });
 
-  it('is not possible where systemd does not listen', () => {
+  it('is unavailable without NOTIFY_SOCKET', () => {
     expect(notifier({})).toBeUndefined();
     expect(notifier({ NOTIFY_SOCKET: '' })).toBeUndefined();
   });
 
-  it('keeps from all other programs where systemd listens', () => {
+  it('hides NOTIFY_SOCKET from other programs', () => {
     const environment = { NOTIFY_SOCKET: '/run/n', PATH: '/bin' };
     notifier(environment);
     expect(environment).toEqual({ PATH: '/bin' });
@@ -36,12 +36,12 @@ describe('telling systemd', () => {
   it.each([
     ['fails', 'exit 1'],
     ['is killed', 'kill -9 $$'],
-  ])('is over when the program %s', async (_, script) => {
+  ])('resolves if the program %s', async (_, script) => {
     const { path } = await program(script);
     await expect(notifier({ NOTIFY_SOCKET: '/run/n' }, path)?.(['STATUS=x'])).resolves.toBeUndefined();
   });
 
-  it('is over when there is no such program, and when the text cannot be told', async () => {
+  it('resolves if the program is missing or the text cannot be sent', async () => {
     const notify = notifier({ NOTIFY_SOCKET: '/run/n' }, '/nonexistent/systemd-notify');
     await expect(notify?.(['STATUS=x'])).resolves.toBeUndefined();
     await expect(notify?.(['STATUS=\0'])).resolves.toBeUndefined();

@@ -43,7 +43,7 @@ describe('in the texts of the source', () => {
   const texts = sourceTexts();
   const advice = texts.filter(({ isAdvice }) => isAdvice);
   const faults = (of: readonly SourceText[], find: (text: SourceText) => string[]): string[] =>
-    of.flatMap(one => find(one).map(found => `${one.place}: ${found}`));
+    of.flatMap(text => find(text).map(found => `${text.place}: ${found}`));
 
   test('no command stays prose', () => {
     expect(advice.length).toBeGreaterThan(500);

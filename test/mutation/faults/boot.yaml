@@ -47,7 +47,7 @@ src/gate/owed.ts:
     code: await systemd.startAlone(unit);
     becomes: await systemd.start(unit);
   start-limit-not-reset:
-    test: test/gate/waiting-units.test.ts
+    test: test/gate/owed.test.ts
     means: a unit at its start limit stays down when the cluster comes
     code: if (facts.activeState === 'failed') await systemd.resetFailed(unit);
     becomes: ''
@@ -65,7 +65,7 @@ src/gate/stops.ts:
 
 src/gate/signs-of-life.ts:
   test: test/gate/signs-of-life.test.ts
-  first-sign-at-once:
+  first-heartbeat-at-once:
     means: a muster that crashes soon after each start keeps the fallback from starting the cluster
     code: await clock.sleep(firstDelayMs, signal);
     becomes: ''
@@ -117,7 +117,7 @@ src/engine/boot-wait.ts:
     becomes: 'false'
 
 src/engine/gated-jobs.ts:
-  test: test/engine/boot-queue.test.ts
+  test: test/engine/gated-jobs.test.ts
   later-service-let-through:
     test: test/engine/turns.test.ts
     means: a service after pacemaker starts without what it requires
@@ -130,8 +130,8 @@ src/engine/gated-jobs.ts:
     becomes: later.includes(entry.unit)
   request-lost-in-parking:
     means: a start of the cluster during parking is lost
-    code: if (hasCancelledRequest) for
-    becomes: if (false) for
+    code: if (hasCancelledRequest)
+    becomes: if (false)
 
 src/engine/boot-queue.ts:
   test: test/engine/boot-queue.test.ts
@@ -180,7 +180,7 @@ src/gate/enabled.ts:
 
 src/gate/finished-oneshots.ts:
   test: test/gate/finished-oneshots.test.ts
-  queued-oneshot-not-spared:
+  queued-oneshot-runs-again:
     means: a oneshot that is still queued runs again at a late start
     code: facts.inactiveExitAt > 0 || facts.job !== undefined
     becomes: facts.inactiveExitAt > 0
@@ -189,8 +189,8 @@ src/gate/parked-list.ts:
   test: test/gate/parked-list.test.ts
   own-service-not-unparked:
     means: a start by hand leaves the parked services of the file down
-    code: role !== 'own' || !clusterDaemons.includes(unit)
-    becomes: role !== 'own'
+    code: role === 'own' && clusterDaemons.includes(unit)
+    becomes: role === 'own'
 
 src/gate/wait-record.ts:
   test: test/gate/wait-record.test.ts
@@ -212,37 +212,38 @@ src/engine/turns.ts:
 
 src/engine/doomed-start.ts:
   test: test/engine/doomed-start.test.ts
-  doomed-start-pulls-guard:
-    means: the restart of a doomed corosync counts as a crash
+  failing-start-pulls-guard:
+    means: the restart of a corosync that must fail counts as a crash
     code: if (service?.restart !== 'no' && usesGuard(config.rejoin)) return;
     becomes: ''
-  doomed-start-by-hand:
+  failing-start-by-hand:
     means: muster up by hand lets corosync fail
     code: if (!isBoot(context)) return;
     becomes: ''
 
 src/engine/stop-sources.ts:
-  test: test/engine/stop-orders.test.ts
+  test: test/engine/stop-sources.test.ts
   unpacked-is-no-upgrade:
+    test: test/engine/stop-orders.test.ts
     means: the stop by an unpacked pacemaker package holds the node
     code: '(half-|unpacked)'
     becomes: '(half-)'
-  bound-unit-stop-is-order:
+  bound-unit-stop-holds-node:
     means: the repair of a unit that pacemaker is bound to holds the node
     code: '[...requires, ...bindsTo, ...requisite, ...partOf]'
     becomes: '[...requires, ...requisite, ...partOf]'
-  requisite-stop-is-order:
+  requisite-stop-holds-node:
     means: the repair of a requisite of pacemaker holds the node
     code: '...requisite, ...partOf]'
     becomes: '...partOf]'
-  part-of-stop-is-order:
+  part-of-stop-holds-node:
     means: the repair of a unit that pacemaker is part of holds the node
     code: '...requisite, ...partOf]'
     becomes: '...requisite]'
 
 src/engine/ended-boot.ts:
   test: test/engine/doomed-start.test.ts
-  doomed-start-in-pause:
+  failing-start-in-pause:
     means: muster starts corosync during the pause after a crash
     code: '&& !isPaused'
     becomes: ''

@@ -71,7 +71,7 @@ test('one that systemd never got is asked for again, and one that is queued is f
   expect(requests).toHaveLength(3);
 });
 
-test('a job that ended while the bus was away is told as lost, not as done', async () => {
+test('a job that ended while the bus was away is reported as lost, not as done', async () => {
   const { events, tell, start } = createManager([accepted]);
   const { ended } = await start();
   tell({ ActiveState: 'failed', Job: [0, '/'] });

@@ -79,7 +79,7 @@ test('a unit that is expected while a request for it is under way stays referenc
   expect([...referenced]).toEqual(['store.service']);
 });
 
-test('one that was asked for, or ended, while the bus was away is referenced once, or not', async () => {
+test('after a reconnect, a requested unit has one reference and a finished one has none', async () => {
   const { referenced, start, loseConnection, connect } = createManager();
   const endFirst = await start('store.service');
   loseConnection();
