@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { chmodSync, closeSync, openSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { acquireLock } from '../../../src/host/system.ts';
+import { acquireLock } from '../../../src/host/lock.ts';
 import { temporaryFolder } from '../support/temporary-folder.ts';
 
 const modeOf = (path: string): number => statSync(path).mode & 0o777;
@@ -16,7 +16,7 @@ function lockAsEarlier(path: string): { readonly acquired: boolean; readonly des
 }
 
 describe('the lock', () => {
-  it('is had by one, who says who that is', async () => {
+  it('has one holder, whose name others can read', async () => {
     const path = join(temporaryFolder(), 'run', 'lock');
     const first = await acquireLock(path, 'pid 1 since noon');
     expect(await acquireLock(path, 'pid 2 since one')).toEqual({ acquired: false, holder: 'pid 1 since noon' });
@@ -39,9 +39,9 @@ describe('the lock', () => {
     if (lock.acquired) lock.release();
   });
 
-  it('dies with its holder, however that dies, and its last words do not stop anybody', async () => {
+  it('is free after its holder is killed, although the file still names it', async () => {
     const path = join(temporaryFolder(), 'lock');
-    const lock = new URL('../../../src/host/system.ts', import.meta.url).href;
+    const lock = new URL('../../../src/host/lock.ts', import.meta.url).href;
     const program = `const { acquireLock } = await import(process.argv[1]);
       const { acquired } = await acquireLock(process.argv[2], 'a very long story of a holder that is dead by now');
       console.log(acquired);
@@ -93,7 +93,7 @@ describe('the lock', () => {
     if (ours.acquired) ours.release();
   });
 
-  it('is had on a full disk, where nobody can write who has it', async () => {
+  it('works on a full disk, where the holder cannot be recorded', async () => {
     const lock = await acquireLock('/dev/full', 'us');
     expect(lock.acquired).toBe(true);
     if (lock.acquired) lock.release();

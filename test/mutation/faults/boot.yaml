@@ -2,11 +2,11 @@ src/gate/behind-the-gate.ts:
   test: test/gate/behind-the-gate.test.ts
   login-parked:
     means: one line of fstab locks the administrator out for as long as the storage is away
-    code: '|| ofTheLogin.test(unit)'
+    code: '|| loginUnitPattern.test(unit)'
     becomes: ''
   boot-target-parked:
     means: multi-user.target is parked with the cluster, so the boot never reaches it
-    code: 'ofTheBoot.test(unit) ||'
+    code: bootTargetPattern.test(unit) ||
     becomes: ''
   requisite-only-follows:
     means: a unit with Requisite=pacemaker.service is started without the cluster, fails, and never comes back
@@ -33,7 +33,7 @@ src/gate/parking.ts:
     becomes: ''
   stops-not-awaited:
     means: systemd refuses the start of a unit that was parked a moment ago, and that unit is lost
-    code: await stopsEnded(units, ports);
+    code: await waitForStopJobs(units, ports);
     becomes: ''
   parking-forgets-earlier:
     means: a second parking forgets the units of the first
@@ -47,7 +47,7 @@ src/gate/owed.ts:
     code: await systemd.startAlone(unit);
     becomes: await systemd.start(unit);
   start-limit-not-reset:
-    test: test/gate/waiting-units.test.ts
+    test: test/gate/owed.test.ts
     means: a unit at its start limit stays down when the cluster comes
     code: if (facts.activeState === 'failed') await systemd.resetFailed(unit);
     becomes: ''
@@ -60,14 +60,14 @@ src/gate/stops.ts:
     becomes: if (true) return
   cluster-stop-costs-start:
     means: a unit stays down because a stop of the cluster has taken its job
-    code: await Promise.all(passedOn.map(unit => restoreStandIn(unit, ports.systemd)));
+    code: await Promise.all(propagated.map(unit => restoreStandIn(unit, ports.systemd)));
     becomes: ''
 
 src/gate/signs-of-life.ts:
   test: test/gate/signs-of-life.test.ts
-  first-sign-at-once:
+  first-heartbeat-at-once:
     means: a muster that crashes soon after each start keeps the fallback from starting the cluster
-    code: await clock.sleep(firstAfter, signal);
+    code: await clock.sleep(firstDelayMs, signal);
     becomes: ''
   silent-bus-counts-alive:
     means: the fallback waits two minutes for a muster without a bus
@@ -85,8 +85,8 @@ src/gate/waiting-units.ts:
   test: test/engine/boot-queue.test.ts
   failed-jobs-forgotten:
     means: a unit that requires pacemaker stays down because the first attempt of corosync has failed
-    code: (await this.#readAll()).map(asOwed)
-    becomes: (await readParked(ports)).map(asOwed)
+    code: (await this.#readAll()).map(markParkedIfStopped)
+    becomes: (await readParked(ports)).map(markParkedIfStopped)
   earlier-list-forgotten:
     means: a unit that an earlier attempt of muster.service has parked stays down if corosync fails once
     code: this.#remember(saved);
@@ -94,14 +94,14 @@ src/gate/waiting-units.ts:
   catch-up-without-limit:
     test: test/gate/waiting-units.test.ts
     means: a parked unit that hangs keeps a failed web server down
-    code: catchUpLimit, clock
+    code: catchUpTimeoutMs, clock
     becomes: '3_600_000, clock'
 
 src/engine/boot-wait.ts:
   test: test/engine/boot-wait.test.ts
   parked-behind-other-job:
     means: the boot is called finished while the cluster only waits for what it also waits for without muster
-    code: '!this.#isLate && (await this.#hasJobsAhead(graph))'
+    code: '!this.#isPastDeadline && (await this.#hasJobsAhead(graph))'
     becomes: 'false'
   boot-wait-begins-anew:
     means: each attempt lets the boot wait for the whole bootWait again
@@ -117,7 +117,7 @@ src/engine/boot-wait.ts:
     becomes: 'false'
 
 src/engine/gated-jobs.ts:
-  test: test/engine/boot-queue.test.ts
+  test: test/engine/gated-jobs.test.ts
   later-service-let-through:
     test: test/engine/turns.test.ts
     means: a service after pacemaker starts without what it requires
@@ -130,8 +130,8 @@ src/engine/gated-jobs.ts:
     becomes: later.includes(entry.unit)
   request-lost-in-parking:
     means: a start of the cluster during parking is lost
-    code: if (hasCancelledRequest) for
-    becomes: if (false) for
+    code: if (hasCancelledRequest)
+    becomes: if (false)
 
 src/engine/boot-queue.ts:
   test: test/engine/boot-queue.test.ts
@@ -160,8 +160,8 @@ src/engine/stop-orders.ts:
     becomes: ''
   start-after-stop-ignored:
     means: a stop wins over the start that has followed it
-    code: if (wasOrder && !isStartedSince)
-    becomes: if (wasOrder)
+    code: if (wasStopRequest && !isStartedSince)
+    becomes: if (wasStopRequest)
   old-conflict-holds:
     means: a start of muster does not overrule a conflicting unit
     code: inactiveExitAt > activeEnterAt
@@ -175,12 +175,12 @@ src/gate/enabled.ts:
   test: test/gate/enabled.test.ts
   disabled-without-mark:
     means: a cluster that an old muster has disabled does not start
-    code: mark === undefined || link !== undefined
+    code: flag === undefined || link !== undefined
     becomes: link !== undefined
 
 src/gate/finished-oneshots.ts:
   test: test/gate/finished-oneshots.test.ts
-  queued-oneshot-not-spared:
+  queued-oneshot-runs-again:
     means: a oneshot that is still queued runs again at a late start
     code: facts.inactiveExitAt > 0 || facts.job !== undefined
     becomes: facts.inactiveExitAt > 0
@@ -189,8 +189,8 @@ src/gate/parked-list.ts:
   test: test/gate/parked-list.test.ts
   own-service-not-unparked:
     means: a start by hand leaves the parked services of the file down
-    code: role !== 'own' || !clusterDaemons.includes(unit)
-    becomes: role !== 'own'
+    code: role === 'own' && clusterDaemons.includes(unit)
+    becomes: role === 'own'
 
 src/gate/wait-record.ts:
   test: test/gate/wait-record.test.ts
@@ -212,37 +212,38 @@ src/engine/turns.ts:
 
 src/engine/doomed-start.ts:
   test: test/engine/doomed-start.test.ts
-  doomed-start-pulls-guard:
-    means: the restart of a doomed corosync counts as a crash
+  failing-start-pulls-guard:
+    means: the restart of a corosync that must fail counts as a crash
     code: if (service?.restart !== 'no' && usesGuard(config.rejoin)) return;
     becomes: ''
-  doomed-start-by-hand:
+  failing-start-by-hand:
     means: muster up by hand lets corosync fail
     code: if (!isBoot(context)) return;
     becomes: ''
 
 src/engine/stop-sources.ts:
-  test: test/engine/stop-orders.test.ts
+  test: test/engine/stop-sources.test.ts
   unpacked-is-no-upgrade:
+    test: test/engine/stop-orders.test.ts
     means: the stop by an unpacked pacemaker package holds the node
     code: '(half-|unpacked)'
     becomes: '(half-)'
-  bound-unit-stop-is-order:
+  bound-unit-stop-holds-node:
     means: the repair of a unit that pacemaker is bound to holds the node
     code: '[...requires, ...bindsTo, ...requisite, ...partOf]'
     becomes: '[...requires, ...requisite, ...partOf]'
-  requisite-stop-is-order:
+  requisite-stop-holds-node:
     means: the repair of a requisite of pacemaker holds the node
     code: '...requisite, ...partOf]'
     becomes: '...partOf]'
-  part-of-stop-is-order:
+  part-of-stop-holds-node:
     means: the repair of a unit that pacemaker is part of holds the node
     code: '...requisite, ...partOf]'
     becomes: '...requisite]'
 
 src/engine/ended-boot.ts:
   test: test/engine/doomed-start.test.ts
-  doomed-start-in-pause:
+  failing-start-in-pause:
     means: muster starts corosync during the pause after a crash
     code: '&& !isPaused'
     becomes: ''
