@@ -21,17 +21,25 @@ export function servicesBehindTheCluster({ services }: Pick<Config, 'services'>)
 export function behindTheGate(
   config: Pick<Config, 'services' | 'prerequisites'>,
 ): ReadonlyMap<string, readonly string[]> {
-  const behind = servicesBehindTheCluster(config);
-  if (behind.every(({ requires }) => requires.length === 0)) return new Map();
+  const laterServices = servicesBehindTheCluster(config);
+  if (laterServices.every(({ requires }) => requires.length === 0)) return new Map();
 
-  const waitingFor = (name: string) => behind.filter(({ requires }) => requires.includes(name)).map(({ unit }) => unit);
-  const atTheGate = new Set(config.services.flatMap(service => (behind.includes(service) ? [] : service.requires)));
+  const listServicesRequiring = (name: string) =>
+    laterServices.filter(({ requires }) => requires.includes(name)).map(({ unit }) => unit);
+  const awaitedBeforeCorosync = new Set(
+    config.services.flatMap(service => (laterServices.includes(service) ? [] : service.requires)),
+  );
   for (const { name, spec } of config.prerequisites)
-    if (spec.kind === 'corosync-config' || waitingFor(name).length === 0) atTheGate.add(name);
+    if (spec.kind === 'corosync-config' || listServicesRequiring(name).length === 0) awaitedBeforeCorosync.add(name);
 
   // If muster waits for a prerequisite before corosync, it must also wait for those in its `after` list. The loop also
   // visits the names that it adds, so it follows whole chains.
-  const edges = new Map(config.prerequisites.map(({ name, after }) => [name, after]));
-  for (const name of atTheGate) for (const earlier of edges.get(name) ?? []) atTheGate.add(earlier);
-  return new Map([...edges.keys()].filter(name => !atTheGate.has(name)).map(name => [name, waitingFor(name)]));
+  const afterByName = new Map(config.prerequisites.map(({ name, after }) => [name, after]));
+  for (const name of awaitedBeforeCorosync)
+    for (const earlier of afterByName.get(name) ?? []) awaitedBeforeCorosync.add(earlier);
+  return new Map(
+    [...afterByName.keys()]
+      .filter(name => !awaitedBeforeCorosync.has(name))
+      .map(name => [name, listServicesRequiring(name)]),
+  );
 }

@@ -10,7 +10,7 @@ export interface Config {
   readonly foreignComments?: readonly { readonly file: string; readonly line: number }[];
   /** The time limit for all prerequisites together. */
   readonly deadline: Milliseconds;
-  /** How long a boot waits for the prerequisites with all its jobs queued, before it ends without the cluster. */
+  /** How long the jobs of a boot stay queued behind the gate, before muster parks them. */
   readonly bootWait: Milliseconds;
   /**
    * Decides when `muster up` gives up if a required prerequisite times out or can never be met. `first` ends it at

@@ -15,7 +15,7 @@ export function nameOfUnit(unit: string): string {
 /** Names a prerequisite after its kind and subject, so `mount: /srv/data` becomes `mount-srv-data`. */
 export function nameOfCondition(kind: string, value: unknown): string {
   if (kind === 'unit' && typeof value === 'string') return nameOfUnit(value);
-  const subject = asName(subjectOf(kind, value));
+  const subject = asName(getPublicSubject(kind, value));
   return asName(`${kind}-${subject}`).replace(/-+$/, '');
 }
 
@@ -25,8 +25,8 @@ export function nameOfFields(fields: Readonly<Record<string, unknown>>): string 
   return nameOfCondition(kind, value);
 }
 
-/** Every user can read names. So a name has nothing that reports hide: no argument, and of a URL only the host. */
-function subjectOf(kind: string, value: unknown): string {
+/** Every user can read names. So a name omits a command's arguments, and all of a URL except its host. */
+function getPublicSubject(kind: string, value: unknown): string {
   const [first] = [value].flat();
   const text = typeof first === 'string' || typeof first === 'number' ? String(first) : '';
   if (kind === 'command') return /^(?:[\w./-]*\/)?([\w.-]+)$/.exec(text)?.[1] ?? '';

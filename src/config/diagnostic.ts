@@ -1,5 +1,5 @@
 /**
- * Describes a mistake in muster.yaml, with its line and column, as plain data. print-diagnostic.ts turns it into text.
+ * Describes a mistake in muster.yaml, with its line and column, as plain data. `printDiagnostics` turns it into text.
  */
 import { printable } from '../lib/terminal-text.ts';
 import type { problems } from '../messages/problems.ts';
@@ -32,9 +32,9 @@ export interface Diagnostic {
 
 export interface Advice extends Pick<Diagnostic, 'allowed' | 'hint'> {
   /** The hint for a private file. It has muster's own words only, and `…` for those of the file. */
-  readonly outline?: string | undefined;
+  readonly privateHint?: string | undefined;
   /** True if `hint` has muster's own words only, so that it serves for a private file too. */
-  readonly isGeneral?: true;
+  readonly isGeneric?: true;
 }
 
 /**
@@ -47,8 +47,8 @@ export type Problem = [code: DiagnosticCode, message: string, advice?: Advice | 
 export function summarise(diagnostics: readonly Diagnostic[]): string {
   const [first] = diagnostics;
   if (!first) return 'no problem';
-  const many = diagnostics.length === 1 ? '1 problem' : `${diagnostics.length} problems, the first`;
-  return `${many}: ${oneLine(first)}`;
+  const countText = diagnostics.length === 1 ? '1 problem' : `${diagnostics.length} problems, the first`;
+  return `${countText}: ${oneLine(first)}`;
 }
 
 /**
@@ -63,7 +63,9 @@ export function oneLine({ file, line, column, code, message, isConcealed }: Diag
  * Mistakes in saving or copying muster.yaml that each cause many errors, such as pasted Markdown fences. `find` returns
  * the offset of the mistake in the text, or -1.
  */
-const causes: readonly (Pick<Diagnostic, 'code' | 'message' | 'hint'> & { find: (text: string) => number })[] = [
+const copyPasteMistakes: readonly (Pick<Diagnostic, 'code' | 'message' | 'hint'> & {
+  find: (text: string) => number;
+})[] = [
   {
     // Old Mac line ends are carriage returns without any line feed. If the file has a line feed, its carriage returns
     // are only stray characters.
@@ -79,7 +81,7 @@ const causes: readonly (Pick<Diagnostic, 'code' | 'message' | 'hint'> & { find: 
     hint: 'remove the lines that begin with ```',
   },
   {
-    find: findOddSpace,
+    find: findSpaceLookalike,
     code: 'yaml-syntax',
     message: 'this looks like a space, but is another character',
     hint: 'type a space in its place, here and in the lines below: such characters come with text from web pages',
@@ -90,7 +92,7 @@ const causes: readonly (Pick<Diagnostic, 'code' | 'message' | 'hint'> & { find: 
  * Returns the offset of a Unicode look-alike of a space, such as U+00A0, in the indentation or after a colon, or -1.
  * Values and comments may contain one on purpose.
  */
-function findOddSpace(text: string): number {
+function findSpaceLookalike(text: string): number {
   let start = 0;
   for (const line of text.split('\n')) {
     const [code = ''] = line.split(/(?:^|\s)#/, 1);
@@ -106,7 +108,7 @@ function findOddSpace(text: string): number {
  * then reports only that mistake.
  */
 export function commonCause(file: string, text: string): Diagnostic | undefined {
-  for (const { find, ...problem } of causes) {
+  for (const { find, ...problem } of copyPasteMistakes) {
     const index = find(text);
     if (index === -1) continue;
     const lines = text.slice(0, index).split('\n');

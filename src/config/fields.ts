@@ -48,15 +48,15 @@ export const longestName = 64;
 export const prerequisiteName = new RegExp(`^[A-Za-z0-9][A-Za-z0-9_.-]{0,${longestName - 1}}$`);
 export const mostPrerequisites = 5000;
 
-type Field<Value> = (description: string, usual?: Value) => z.ZodMiniOptional<z.ZodMiniType<Value>>;
+type Field<Value> = (description: string, defaultValue?: Value) => z.ZodMiniOptional<z.ZodMiniType<Value>>;
 
 /**
  * Returns a function that declares an optional field of type `schema`, with a description and a default. The default is
- * only documentation, because a field that a drop-in file omits must not override the main file.
+ * only documentation, because a field that a fragment omits must not override the main file.
  */
 function field<Value>(schema: z.ZodMiniType<Value>, write: (value: Value) => unknown = value => value): Field<Value> {
-  return (description, usual) =>
-    noted(z.optional(schema), { description, ...(usual !== undefined && { default: write(usual) }) });
+  return (description, defaultValue) =>
+    noted(z.optional(schema), { description, ...(defaultValue !== undefined && { default: write(defaultValue) }) });
 }
 
 const flag = field(z.boolean());
@@ -71,10 +71,10 @@ const timeOrZero = field(duration(0), writeDuration);
  */
 const interval = field(duration(10), writeDuration);
 /**
- * Declares a field that accepts any value, for `prerequisites` and `services`. read-entries.ts validates those
- * separately.
+ * Declares a field that accepts any value, for `prerequisites` and `services`. Their entries are validated
+ * one by one.
  */
-const readApart = field(z.unknown());
+const validatedSeparately = field(z.unknown());
 
 const stack = z.strictObject({
   stopLoneCorosync: flag(
@@ -125,7 +125,7 @@ const rejoin = z.strictObject({
   ),
 });
 const withinNeedsCount = z.refine<z.infer<typeof rejoin>>(
-  given => given.within === undefined || given.maxUncleanBoots !== undefined,
+  settings => settings.within === undefined || settings.maxUncleanBoots !== undefined,
   { error: 'says how far back `maxUncleanBoots` counts: give that too', path: ['within'] },
 );
 
@@ -168,8 +168,8 @@ export const topFields = z.strictObject({
     description: 'units that systemd must stop only after pacemaker; muster does not wait for their state',
     examples: [['SAPNW1_00.service']],
   }),
-  prerequisites: readApart('what must be there before corosync starts, as a list or by name'),
-  services: readApart(
+  prerequisites: validatedSeparately('what must be there before corosync starts, as a list or by name'),
+  services: validatedSeparately(
     'what to start, in this order; each service starts as soon as the one before it is active',
     defaults.services.map(unit => unit.replace('.service', '')),
   ),
@@ -199,7 +199,7 @@ const serviceBackoff = z.strictObject({
   factor: factor('each pause is longer than the one before by this', defaults.backoff.factor),
   jitter: flag('shorten pauses at random', defaults.backoff.jitter),
 });
-const backoffOrder = z.refine<Given<Backoff>>(({ initial = 0, max = Infinity }) => initial <= max, {
+const initialNotAboveMax = z.refine<PartialSettings<Backoff>>(({ initial = 0, max = Infinity }) => initial <= max, {
   error: 'must not start with more than its `max`',
   path: ['initial'],
 });
@@ -214,7 +214,7 @@ export const pollingFields = z
       'the longest pause between two checks; muster repeats an older check before it starts corosync',
       defaults.polling.every,
     ),
-    backoff: field(pollingBackoff.check(backoffOrder))('the pauses between checks until it is met'),
+    backoff: field(pollingBackoff.check(initialNotAboveMax))('the pauses between checks until it is met'),
   })
   .check(
     z.refine(({ every, backoff }) => every === undefined || backoff?.max === undefined, {
@@ -243,11 +243,11 @@ export const serviceFields = z.strictObject({
     'how often to start it, unless another attempt cannot help; for corosync-qdevice `1`',
     defaults.attempts,
   ),
-  backoff: field(serviceBackoff.check(backoffOrder))('the pauses between attempts'),
+  backoff: field(serviceBackoff.check(initialNotAboveMax))('the pauses between attempts'),
   startTimeout: time(
     'how long the unit may take to become active; without it, its own `TimeoutStartSec=`, for corosync-qdevice `10s`',
   ),
-  // `ready` holds a condition such as `{ tcp: … }`. The schema accepts any value, because read-entries.ts validates it.
+  // `ready` holds a condition such as `{ tcp: … }`. The schema accepts any value, because `readServices` validates it.
   ready: noted(z.optional(z.unknown()), {
     description: 'a kind with its fields, such as `{ tcp: "127.0.0.1:2224" }`, that decides when the service is ready',
     examples: [{ tcp: '127.0.0.1:2224' }],
@@ -269,47 +269,54 @@ export const serviceFields = z.strictObject({
 });
 type ServiceFields = z.infer<typeof serviceFields>;
 
-/** The type `Whole` with every field optional, because muster.yaml may omit any of them. */
-type Given<Whole> = { readonly [Key in keyof Whole]?: Whole[Key] | undefined };
+/** The type `Settings` with every field optional, because muster.yaml may omit any of them. */
+type PartialSettings<Settings> = { readonly [Key in keyof Settings]?: Settings[Key] | undefined };
 
 /**
- * Overlays the defaults (`usual`) with the settings from muster.yaml (`given`). A plain spread works, because zod omits
+ * Overlays the defaults (`defaultValues`) with the settings from muster.yaml (`overrides`). A plain spread works, because zod omits
  * missing keys instead of setting them to undefined.
  */
-export function withDefaults<Whole>(usual: Whole, given: Given<Whole> = {}): Whole {
-  return { ...usual, ...given };
+export function withDefaults<Settings>(defaultValues: Settings, overrides: PartialSettings<Settings> = {}): Settings {
+  return { ...defaultValues, ...overrides };
 }
 
 /**
  * Fills in the defaults of the growing pause between retries. If muster.yaml gives only `initial` or only `max`, the
  * other default is adjusted so that `initial` never exceeds `max`.
  */
-function backoffFrom(given: Given<Backoff> = {}, usual: Backoff = defaults.backoff): Backoff {
-  const initial = given.initial ?? Math.min(usual.initial, given.max ?? Infinity);
-  const { max = Math.max(usual.max, initial), factor = usual.factor, jitter = usual.jitter } = given;
+function applyBackoffDefaults(
+  settings: PartialSettings<Backoff> = {},
+  defaultValues: Backoff = defaults.backoff,
+): Backoff {
+  const initial = settings.initial ?? Math.min(defaultValues.initial, settings.max ?? Infinity);
+  const {
+    max = Math.max(defaultValues.max, initial),
+    factor = defaultValues.factor,
+    jitter = defaultValues.jitter,
+  } = settings;
   return { initial, max, factor, jitter };
 }
 
 export function pollingFrom({ every, backoff }: z.infer<typeof pollingFields>): Polling {
-  const usual = { ...defaults.polling, max: defaults.polling.every };
-  const { initial, factor, max, jitter } = backoffFrom({ max: every, ...backoff }, usual);
+  const defaultValues = { ...defaults.polling, max: defaults.polling.every };
+  const { initial, factor, max, jitter } = applyBackoffDefaults({ max: every, ...backoff }, defaultValues);
   return { initial, factor, every: max, jitter };
 }
 
 /** Builds a service from the fields that the file gives and the defaults. `unit` is the name with its suffix. */
-export function serviceFrom(unit: string, given: Given<ServiceFields>, ready?: Service['ready']): Service {
-  const own = unit === qdevice ? defaults.qdevice : undefined;
+export function serviceFrom(unit: string, settings: PartialSettings<ServiceFields>, ready?: Service['ready']): Service {
+  const unitDefaults = unit === qdevice ? defaults.qdevice : undefined;
   return {
     unit,
-    attempts: given.attempts ?? own?.attempts ?? defaults.attempts,
-    backoff: backoffFrom(given.backoff),
-    startTimeout: given.startTimeout ?? own?.startTimeout,
+    attempts: settings.attempts ?? unitDefaults?.attempts ?? defaults.attempts,
+    backoff: applyBackoffDefaults(settings.backoff),
+    startTimeout: settings.startTimeout ?? unitDefaults?.startTimeout,
     ready,
-    readyTimeout: given.readyTimeout ?? own?.readyTimeout ?? defaults.readyTimeout,
-    requires: given.requires ?? [],
+    readyTimeout: settings.readyTimeout ?? unitDefaults?.readyTimeout ?? defaults.readyTimeout,
+    requires: settings.requires ?? [],
     // corosync-qdevice is optional by default, so that pacemaker starts even if it fails. A node without the quorum
     // device's vote is better than no node.
-    required: given.required ?? unit !== qdevice,
-    evenIfHeld: given.evenIfHeld ?? unit === 'pcsd.service',
+    required: settings.required ?? unit !== qdevice,
+    evenIfHeld: settings.evenIfHeld ?? unit === 'pcsd.service',
   };
 }

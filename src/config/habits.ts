@@ -15,9 +15,9 @@ import { entriesOf, textOf, type Entry, type MapNode, type Node } from './yaml.t
  * The words that muster accepts as true. `yes` and `on` are included, because people know them from systemd and from
  * Ansible's YAML 1.1.
  */
-const yes = 'true|True|TRUE|yes|Yes|YES|on|On|ON';
-const no = 'false|False|FALSE|no|No|NO|off|Off|OFF';
-export const flagPattern = `^(${yes}|${no})$`;
+const trueWords = 'true|True|TRUE|yes|Yes|YES|on|On|ON';
+const falseWords = 'false|False|FALSE|no|No|NO|off|Off|OFF';
+export const flagPattern = `^(${trueWords}|${falseWords})$`;
 
 /**
  * Matches a single word, which muster accepts in place of a list with one item. Several words would be ambiguous,
@@ -37,13 +37,13 @@ interface Definition {
   readonly element?: z.core.$ZodType;
 }
 
-const definitionOf = (schema: z.core.$ZodType): Definition => schema._zod.def;
+const getDefinition = (schema: z.core.$ZodType): Definition => schema._zod.def;
 
 /** Returns the schema without the wrappers that make it optional or transform its value. */
-function coreOf(schema: z.core.$ZodType): z.core.$ZodType {
-  const { innerType, in: input } = definitionOf(schema);
+function unwrapSchema(schema: z.core.$ZodType): z.core.$ZodType {
+  const { innerType, in: input } = getDefinition(schema);
   const inner = innerType ?? input;
-  return inner ? coreOf(inner) : schema;
+  return inner ? unwrapSchema(inner) : schema;
 }
 
 /**
@@ -51,23 +51,23 @@ function coreOf(schema: z.core.$ZodType): z.core.$ZodType {
  * keeps the old one's position, so that error messages point at the right text.
  */
 export function respell(map: Node, schema: z.core.$ZodType): void {
-  const { shape = {} } = definitionOf(coreOf(schema));
+  const { shape = {} } = getDefinition(unwrapSchema(schema));
   for (const entry of entriesOf(map)) {
     const field = Object.hasOwn(shape, entry.key.source) ? shape[entry.key.source] : undefined;
-    if (field) entry.value = respelled(entry.value, coreOf(field));
+    if (field) entry.value = coerceValue(entry.value, unwrapSchema(field));
   }
 }
 
-function respelled(node: Node, field: z.core.$ZodType): Node {
+function coerceValue(node: Node, field: z.core.$ZodType): Node {
   respell(node, field);
   const text = textOf(node);
   if (text === '') return node;
 
-  const { type, element } = definitionOf(field);
+  const { type, element } = getDefinition(field);
   if (type === 'boolean' && new RegExp(flagPattern).test(text))
-    return scalarAt(node, new RegExp(`^(${yes})$`).test(text), text);
-  if (element && definitionOf(coreOf(element)).type === 'string') return asList(node);
-  return schemaNoteOf(field)?.pattern === durationPattern.source ? scalarAt(node, text) : node;
+    return createScalar(node, new RegExp(`^(${trueWords})$`).test(text), text);
+  if (element && getDefinition(unwrapSchema(element)).type === 'string') return asList(node);
+  return schemaNoteOf(field)?.pattern === durationPattern.source ? createScalar(node, text) : node;
 }
 
 /**
@@ -75,7 +75,7 @@ function respelled(node: Node, field: z.core.$ZodType): Node {
  * unchanged.
  */
 export function asList(node: Node): Node {
-  return new RegExp(wordPattern).test(textOf(node)) ? listAt(node, [node]) : node;
+  return new RegExp(wordPattern).test(textOf(node)) ? createList(node, [node]) : node;
 }
 
 /**
@@ -83,7 +83,7 @@ export function asList(node: Node): Node {
  * muster.yaml are left alone, or a `services: [pcsd.service]` that is indented too far would become a prerequisite.
  */
 export function withUnitKind(entry: Entry): Entry {
-  return fieldNames.includes(entry.key.source) ? entry : (new Pair(entry.key, asUnitKind(entry.value)) as Entry);
+  return fieldNames.includes(entry.key.source) ? entry : (new Pair(entry.key, expandUnitValue(entry.value)) as Entry);
 }
 
 export const fieldNames: readonly string[] = [topFields, commonFields].flatMap(fields => Object.keys(fields.shape));
@@ -93,22 +93,22 @@ export function hasSuffix(node: Node): boolean {
   return isUnitName(text) && completeUnitName(text) === text;
 }
 
-function asUnitKind(node: Node): Node {
+function expandUnitValue(node: Node): Node {
   if (hasSuffix(node)) return mapAt(node, [['unit', node]]);
   if (!isSeq(node) || node.items.length === 0 || !node.items.every(hasSuffix)) return node;
-  return mapAt(node, [['all', listAt(node, node.items.map(asUnitKind))]]);
+  return mapAt(node, [['all', createList(node, node.items.map(expandUnitValue))]]);
 }
 
-function scalarAt({ range }: SourceSpan, value: string | boolean, source = String(value)): Scalar.Parsed {
+function createScalar({ range }: SourceSpan, value: string | boolean, source = String(value)): Scalar.Parsed {
   return Object.assign(new Scalar(value), { range, source }) as Scalar.Parsed;
 }
 
-function listAt({ range }: SourceSpan, items: Node[]): Node {
+function createList({ range }: SourceSpan, items: Node[]): Node {
   return Object.assign(new YAMLSeq<Node>(), { range, items });
 }
 
 export function entryAt(key: string, value: Node, place: SourceSpan = value): Entry {
-  return new Pair(scalarAt(place, key), value) as Entry;
+  return new Pair(createScalar(place, key), value) as Entry;
 }
 
 export function mapAt(place: SourceSpan, entries: readonly (readonly [string, Node])[]): MapNode {

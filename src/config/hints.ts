@@ -17,17 +17,17 @@ import { requirementIn } from './rewrite/wanted-state.ts';
 import { allowedKeys } from './schema-paths.ts';
 import { entriesOf, entryOf, textOf, type Entry, type Node } from './yaml.ts';
 
-/** Returns advice that repeats nothing of the file but muster's own words. */
+/** Marks a hint that quotes nothing from the file, so that muster may show it for a private file too. */
 export function general(hint: string | undefined): Advice {
-  return { hint, isGeneral: true };
+  return { hint, isGeneric: true };
 }
 
-const noSleep =
+const sleepHint =
   'muster waits for things and not for a time, so name what the time was for, such as `{ device: /dev/mapper/NAME }`; `stable: 30s` there waits 30 s more';
-const noLog = 'muster writes no log file; read its lines with `journalctl -u muster`';
-const noHooks =
+const logFileHint = 'muster writes no log file; read its lines with `journalctl -u muster`';
+const hookHint =
   'this file has no hooks; they belong in a drop-in of muster.service, as "Run something when the node is ready, or is not" in install.md shows';
-const hookKey =
+const hookKeyPattern =
   /^(on(fail|failure|error|success|ready|timeout)|notify|notifications?|alerts?|hooks?|poststart|exec(start|stop)post)$/;
 
 /** Returns a hint for an entry under `prerequisites` that is not a mapping, and that has no translation. */
@@ -37,8 +37,8 @@ export function adviceForPrerequisite(entry: Entry): Advice {
     return general(`\`${key}\` is a kind; indent it under a name of your choice: \`NAME: { ${key}: … }\``);
   if (defaults.services.includes(completeUnitName(key)))
     return general('remove it, because muster starts it after the prerequisites');
-  if (entryKeys.includes(key)) return showField(entry, intoEntry);
-  if (isSleep(key) || text.startsWith('sleep ')) return general(noSleep);
+  if (entryKeys.includes(key)) return createHintWithField(entry, describeMoveIntoEntry);
+  if (isSleep(key) || text.startsWith('sleep ')) return general(sleepHint);
 
   // YAML joins `- a.service` and a `start:true` below it into one text.
   const known = adviceForOtherKey(entry) ?? adviceForColon(text) ?? adviceForColon(wordsIn(text)[1] ?? '');
@@ -51,10 +51,10 @@ export function adviceForPrerequisite(entry: Entry): Advice {
 /** Returns a hint for a field that belongs elsewhere in the file, or for a hook or log, which the file has no place for. */
 export function adviceForOtherKey(entry: Entry): Advice | undefined {
   const word = plainWord(entry.key.source);
-  const known = adviceForColon(entry.key.source) ?? adviceForPlace(entry);
+  const known = adviceForColon(entry.key.source) ?? hintToMoveField(entry);
   if (known) return known;
-  if (/^log(ging|file|level)?$/.test(word)) return general(noLog);
-  return hookKey.test(word) ? general(noHooks) : undefined;
+  if (/^log(ging|file|level)?$/.test(word)) return general(logFileHint);
+  return hookKeyPattern.test(word) ? general(hookHint) : undefined;
 }
 
 /** Returns a hint for a section or hook that is indented like a prerequisite, such as `stack: { … }`. */
@@ -63,53 +63,57 @@ export function adviceForName(entry: Entry): Advice | undefined {
   return isSectionOrHook && isMap(entry.value) ? adviceForOtherKey(entry) : undefined;
 }
 
-function adviceForPlace(entry: Entry): Advice | undefined {
+function hintToMoveField(entry: Entry): Advice | undefined {
   const key = entry.key.source;
   if (Object.hasOwn(topFields.shape, key))
-    return showField(entry, field => `move it to the top level, without indentation: \`${field}\``);
+    return createHintWithField(entry, field => `move it to the top level, without indentation: \`${field}\``);
   if (['attempts', 'startTimeout', 'readyTimeout', 'evenIfHeld'].includes(key))
-    return showField(entry, field => `move it into an item of \`services\`, as in \`- { unit: NAME, ${field} }\``);
+    return createHintWithField(
+      entry,
+      field => `move it into an item of \`services\`, as in \`- { unit: NAME, ${field} }\``,
+    );
 
   // `pause: 30` may be a sleep, and `onFailure: /bin/page` is a hook.
   if (isSleep(key) || (key === 'onFailure' && !/^(leave|stop)$/.test(textOf(entry.value)))) return undefined;
   const section = ['stack', 'rejoin'].find(name => allowedKeys(topFields, [name]).includes(key));
   if (section === undefined) return undefined;
-  return showField(entry, field => `move it into the top-level \`${section}\`: \`${section}: { ${field} }\``);
+  return createHintWithField(entry, field => `move it into the top-level \`${section}\`: \`${section}: { ${field} }\``);
 }
 
-const intoEntry = (field: string): string =>
+const describeMoveIntoEntry = (field: string): string =>
   `move it into the prerequisite that it is for, as in \`{ KIND: …, ${field} }\``;
 
-function showField({ key: { source: key }, value }: Entry, sentence: (field: string) => string): Advice {
-  const typed = plainOf(value) ?? '…';
-  const outline = sentence(`${key}: …`);
-  return { hint: mayBeSecret(typed) ? outline : printable(sentence(pairsOf({ [key]: typed }))), outline };
+function createHintWithField({ key: { source: key }, value }: Entry, sentence: (field: string) => string): Advice {
+  const written = plainOf(value) ?? '…';
+  const privateHint = sentence(`${key}: …`);
+  return { hint: mayBeSecret(written) ? privateHint : printable(sentence(pairsOf({ [key]: written }))), privateHint };
 }
 
 const isSleep = (word: string): boolean => /^(sleep|wait|delay|pause)$/i.test(word);
 
 /** Returns the hint for `services`, or one of its items, in another form than a list of names and mappings. */
 export function adviceForServices(node: Node, isItem: boolean): Advice {
-  const typed = plainOf(node);
+  const written = plainOf(node);
   const asService = ([unit, fields]: [string, Plain]): Plain => (isFields(fields) ? { unit, ...fields } : unit);
-  const services = isFields(typed) ? Object.entries(typed).map(asService) : wordsIn(typed);
+  const services = isFields(written) ? Object.entries(written).map(asService) : wordsIn(written);
   const isKnown = (service: Plain) =>
     !isFields(service) || Object.keys(service).every(key => Object.hasOwn(serviceFields.shape, key));
-  const outline = 'list each as `- NAME` or `- { unit: NAME, … }`; to wait for a unit, list it under `prerequisites`';
+  const privateHint =
+    'list each as `- NAME` or `- { unit: NAME, … }`; to wait for a unit, list it under `prerequisites`';
 
   const [first] = services;
   if (first === undefined) return general('remove it to start corosync, pacemaker and pcsd');
-  if (!services.every(isKnown)) return general(outline);
-  if (isItem) return { hint: printable(`write this item as \`${oneLineOf(first)}\``), outline };
+  if (!services.every(isKnown)) return general(privateHint);
+  if (isItem) return { hint: printable(`write this item as \`${oneLineOf(first)}\``), privateHint };
   if (/corosync|pacemaker/.test(JSON.stringify(services)))
-    return { hint: printable(`write \`services: ${oneLineOf(services)}\``), outline };
+    return { hint: printable(`write \`services: ${oneLineOf(services)}\``), privateHint };
   const hint = `to start the cluster after them, list them under \`prerequisites\` instead: \`${oneLineOf(services)}\``;
-  return { hint: printable(hint), outline };
+  return { hint: printable(hint), privateHint };
 }
 
 /** Returns a hint for a well-known word that is no kind of prerequisite, such as `sleep`. */
 export function adviceForKind(word: string): string | undefined {
-  if (isSleep(word)) return noSleep;
+  if (isSleep(word)) return sleepHint;
   if (word === 'quorum')
     return 'remove this entry, because quorum comes only after corosync has started; `stack: { requireQuorum: true }` waits for it, but is not for clusters with `two_node` or `wait_for_all`';
   if (/^(process|package|user|group)$/.test(word))
@@ -158,8 +162,8 @@ export function adviceForTop(entry: Entry): Advice | undefined {
     return general(
       `\`${key}\` is a kind; write it in a prerequisite, such as \`NAME: { ${key}: … }\` under \`prerequisites:\``,
     );
-  if (entryKeys.includes(key) && key !== 'after') return showField(entry, intoEntry);
-  if (!entriesOf(entry.value).some(field => Object.hasOwn(kinds, field.key.source))) return adviceForPlace(entry);
+  if (entryKeys.includes(key) && key !== 'after') return createHintWithField(entry, describeMoveIntoEntry);
+  if (!entriesOf(entry.value).some(field => Object.hasOwn(kinds, field.key.source))) return hintToMoveField(entry);
   return adviceForOtherKey(entry) ?? general('if the cluster must wait for it, move it under `prerequisites:`');
 }
 

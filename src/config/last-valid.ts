@@ -1,5 +1,5 @@
 /**
- * Keeps a copy of the last valid muster.yaml and its drop-ins. A boot can use the copy if a later edit has made the
+ * Keeps a copy of the last valid muster.yaml and its fragments. A boot can use the copy if a later edit has made the
  * files invalid.
  */
 import * as z from 'zod/mini';
@@ -23,28 +23,31 @@ const schema = z.strictObject({
  * texts may hold passwords. Throws if the file system fails.
  */
 export async function keepValid(sources: readonly SourceText[], files: Files): Promise<void> {
-  const kept = sources.map(({ file, text }) => ({ file, text }));
-  const text = `${JSON.stringify({ schema: 'muster.last-valid/1', files: kept }, undefined, 2)}\n`;
+  const copies = sources.map(({ file, text }) => ({ file, text }));
+  const text = `${JSON.stringify({ schema: 'muster.last-valid/1', files: copies }, undefined, 2)}\n`;
   if ((await files.read(lastValidPath, Infinity)) !== text) await files.write(lastValidPath, text, 0o600);
 }
 
 /** Returns the last valid configuration, or undefined if no usable copy was kept. Never throws. */
 export async function readLastValid(files: LoadOptions['files']): Promise<Config | undefined> {
   // A configuration file counts as deleted only if it is certainly missing, not if stat fails on it for another reason.
-  const isThere = async (path: string) => (await files.type(path).catch(logErrorAndUse('unreadable'))) !== undefined;
+  const mayExist = async (path: string) => (await files.type(path).catch(logErrorAndUse('unreadable'))) !== undefined;
   try {
     if (await distrustOf(lastValidPath, files)) return undefined;
     const saved = schema.parse(JSON.parse((await files.read(lastValidPath, Infinity)) ?? '')).files;
     // The saved copy does not record the files' permissions. So muster treats them all as readable only by root, and
     // never quotes their text.
-    const kept = saved.map(source => ({ ...source, isPrivate: true }));
+    const copies = saved.map(source => ({ ...source, isPrivate: true }));
 
-    const there = await Promise.all(kept.map(({ file }) => isThere(file)));
-    const around = await surroundings(files);
-    // Ignore the saved copy of a drop-in that has since been deleted. Use all saved files if the rest is invalid
+    const existence = await Promise.all(copies.map(({ file }) => mayExist(file)));
+    const optionalServices = await surroundings(files);
+    // Ignore the saved copy of a fragment that has since been deleted. Use all saved files if the rest is invalid
     // without it, or if muster.yaml is deleted too.
-    const remaining = there[0] ? kept.filter((_, index) => there[index]) : kept;
-    return readConfig(remaining, undefined, around).config ?? readConfig(kept, undefined, around).config;
+    const remaining = existence[0] ? copies.filter((_, index) => existence[index]) : copies;
+    return (
+      readConfig(remaining, undefined, optionalServices).config ??
+      readConfig(copies, undefined, optionalServices).config
+    );
   } catch (error) {
     logError(error);
     return undefined;

@@ -8,13 +8,13 @@ export function lineToAdd(name: string, fields: Value, source: SourceText): stri
   const item = inOneLine(fields);
   const named = `${inOneLine(name)}: ${item}`;
   const root = parseYaml(new Source(source));
-  const present = root === null || root === 'empty' ? undefined : entryOf(root, 'prerequisites')?.value;
+  const section = root === null || root === 'empty' ? undefined : entryOf(root, 'prerequisites')?.value;
   const place = `\`prerequisites:\` in ${source.file}`;
 
-  if (present === undefined) return `add ${place}, and indented under it: \`${named}\``;
-  if (isSeq(present) && present.flow) return `add inside the brackets of ${place}: \`${item}\``;
-  if (isSeq(present)) return `add under ${place}: \`- ${item}\``;
-  if (isMap(present) && present.flow) return `add inside the braces of ${place}: \`${named}\``;
-  if (isMap(present) || isNothing(present)) return `add under ${place}: \`${named}\``;
+  if (section === undefined) return `add ${place}, and indented under it: \`${named}\``;
+  if (isSeq(section) && section.flow) return `add inside the brackets of ${place}: \`${item}\``;
+  if (isSeq(section)) return `add under ${place}: \`- ${item}\``;
+  if (isMap(section) && section.flow) return `add inside the braces of ${place}: \`${named}\``;
+  if (isMap(section) || isNothing(section)) return `add under ${place}: \`${named}\``;
   return `make a list of ${place}, and add: \`- ${item}\``;
 }

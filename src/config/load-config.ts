@@ -13,13 +13,13 @@ export const defaultFile = '/etc/muster/muster.yaml';
 export const dropInFolder = '/etc/muster/muster.d';
 
 /**
- * Checks whether a file in /etc/muster/muster.d is a drop-in, which must end in .yaml or .yml. Hidden files and other
+ * Checks whether a file in /etc/muster/muster.d is a fragment, which must end in .yaml or .yml. Hidden files and other
  * suffixes are ignored, because editors leave such files behind.
  */
 export const isDropIn = (name: string): boolean => /^[^.].*\.ya?ml$/s.test(name);
 
 export interface LoadOptions {
-  /** The absolute path of a file to read alone. Without it, muster reads the default file with its drop-ins. */
+  /** The absolute path of a file to read alone. Without it, muster reads the default file with its fragments. */
   readonly file?: string | undefined;
   /**
    * True if muster runs as root. It then refuses a configuration file that other users can write, because they could
@@ -41,7 +41,7 @@ export interface LoadOptions {
 export type LoadResult = ReadResult & { readonly sources: readonly SourceText[] };
 
 /**
- * Reads muster.yaml and its drop-ins. A missing, unreadable or invalid file is returned as a list of problems, and
+ * Reads muster.yaml and its fragments. A missing, unreadable or invalid file is returned as a list of problems, and
  * never throws.
  */
 export async function loadConfig(options: LoadOptions): Promise<LoadResult> {
@@ -63,7 +63,7 @@ export async function loadConfig(options: LoadOptions): Promise<LoadResult> {
 
   const sources: SourceText[] = [];
   for (const path of paths) {
-    const read = await readTrusted(path, options);
+    const read = await readTrustedFile(path, options);
     const isPrivate = !options.revealing && !(await isPublic(path, files));
     if (read.ok) sources.push({ file: path, text: read.text, ...(isPrivate && { isPrivate }) });
     else refuse(path, read.problem);
@@ -72,7 +72,7 @@ export async function loadConfig(options: LoadOptions): Promise<LoadResult> {
 
   // If one file is missing, the others are still checked, so that the user sees all problems.
   const rest = sources[0]?.file === paths[0] ? (readConfig(sources).diagnostics ?? []) : [];
-  const byFile = Map.groupBy([...refused, ...rest], each => each.file);
+  const byFile = Map.groupBy([...refused, ...rest], diagnostic => diagnostic.file);
   return { sources, diagnostics: [...new Set([...paths, dropInFolder])].flatMap(path => byFile.get(path) ?? []) };
 }
 
@@ -97,22 +97,22 @@ export async function surroundings(files: LoadOptions['files']): Promise<Surroun
   return { quorumDevice: quorumOptions(conf ?? '').hasDevice, pcsd: inEtc !== 'character' && (pcsd || !pacemaker) };
 }
 
-type FileText = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly problem: Problem };
+type ReadFileResult = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly problem: Problem };
 
 /** Reads a plain file. As root, it refuses a file that other users can change. */
-async function readTrusted(path: string, { files, asRoot }: LoadOptions): Promise<FileText> {
-  const refused = (...problem: Problem): FileText => ({ ok: false, problem });
+async function readTrustedFile(path: string, { files, asRoot }: LoadOptions): Promise<ReadFileResult> {
+  const refused = (...problem: Problem): ReadFileResult => ({ ok: false, problem });
   try {
     const type = await files.type(path);
     if (type === undefined)
-      return refused('unreadable-file', 'there is no such file', { hint: await adviceForMissing(path, files) });
+      return refused('unreadable-file', 'there is no such file', { hint: await hintForMissingFile(path, files) });
     if (type === 'block' || type === 'character')
       return refused('unreadable-file', `this is a ${type} device, not a file`);
     // Reading a FIFO could block.
     if (type !== 'file') return refused('unreadable-file', `this is a ${type}, not a file`);
 
-    const distrust = asRoot ? await distrustOf(path, files) : undefined;
-    if (distrust) return refused('untrusted-file', distrust.message, { hint: `to fix it: ${distrust.remedy}` });
+    const unsafe = asRoot ? await distrustOf(path, files) : undefined;
+    if (unsafe) return refused('untrusted-file', unsafe.message, { hint: `to fix it: ${unsafe.remedy}` });
 
     // Read up to twice the size limit for muster.yaml, because a file saved as UTF-16 takes twice as many bytes.
     const text = await files.read(path, 2 * largestFile + 4, decodeText);
@@ -122,9 +122,9 @@ async function readTrusted(path: string, { files, asRoot }: LoadOptions): Promis
   }
 }
 
-async function adviceForMissing(path: string, files: Pick<Files, 'type'>): Promise<string> {
+async function hintForMissingFile(path: string, files: Pick<Files, 'type'>): Promise<string> {
   if (path !== defaultFile) return 'check the path';
-  const other = defaultFile.replace(/yaml$/, 'yml');
-  if (await files.type(other)) return `${other} is there, but has the wrong name: \`mv ${other} ${defaultFile}\``;
+  const ymlPath = defaultFile.replace(/yaml$/, 'yml');
+  if (await files.type(ymlPath)) return `${ymlPath} is there, but has the wrong name: \`mv ${ymlPath} ${defaultFile}\``;
   return '`muster init` writes one from the configuration of this node; to use another file: `--config FILE`';
 }

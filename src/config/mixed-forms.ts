@@ -8,7 +8,7 @@ import { topFields } from './fields.ts';
 import { entryKeys } from './known-keys.ts';
 import { span, type Source } from './source-text.ts';
 
-const mostFields = 20;
+const maxJoinedFields = 20;
 
 interface Line {
   readonly text: string;
@@ -22,13 +22,13 @@ export function reportMixedForms(source: Source): boolean {
     const [, indent = '', text = ''] = match;
     return { text: text.replace(/\s#.*/, '').trimEnd(), start: match.index + indent.length, indent: indent.length };
   });
-  const [head, ...below] = sectionOf('prerequisites', lines);
+  const [head, ...below] = findSection('prerequisites', lines);
   if (head && reportClosedList(head, below, source)) return true;
-  if ([below, sectionOf('services', lines).slice(1)].some(section => reportFieldsBelow(section, source))) return true;
+  if ([below, findSection('services', lines).slice(1)].some(section => reportFieldsBelow(section, source))) return true;
   return reportOtherForm(below, source) || reportUnitFile(lines, source);
 }
 
-function sectionOf(key: string, lines: readonly Line[]): Line[] {
+function findSection(key: string, lines: readonly Line[]): Line[] {
   const start = lines.findIndex(({ text, indent }) => indent === 0 && text.startsWith(`${key}:`));
   if (start === -1) return [];
   return takeWhile(lines.slice(start), line => line === lines[start] || line.indent > 0 || isItem(line));
@@ -42,8 +42,8 @@ function takeWhile(lines: readonly Line[], belongs: (line: Line) => boolean): Li
 const isItem = ({ text }: Line): boolean => text.startsWith('- ');
 /** A password is no longer recognised once a hint has made a name of it. */
 const hasPassword = (text: string): boolean => redactFileText(text) !== text;
-const placeOf = ({ start, text }: Line) => span(start, start + text.length);
-const shown = (lines: readonly string[]): string => printable(lines.map(line => `\`${line}\``).join(' and '));
+const getLineSpan = ({ start, text }: Line) => span(start, start + text.length);
+const quoteLines = (lines: readonly string[]): string => printable(lines.map(line => `\`${line}\``).join(' and '));
 
 function reportClosedList(head: Line, [next]: readonly Line[], source: Source): boolean {
   const inside = /^prerequisites: *\[([^[\]{}]+)\]$/.exec(head.text)?.[1];
@@ -51,11 +51,11 @@ function reportClosedList(head: Line, [next]: readonly Line[], source: Source): 
 
   const units = inside.split(',').flatMap(unit => unit.replaceAll(/["' ]/g, '') || []);
   const asLine = (unit: string) => (isItem(next) ? `- ${unit}` : `${nameOfUnit(unit)}: ${completeUnitName(unit)}`);
-  const outline = 'remove the brackets, and put each unit on a line like those below';
+  const privateHint = 'remove the brackets, and put each unit on a line like those below';
   const lead = 'remove the brackets with their content, and add under `prerequisites:`';
-  source.report(placeOf(head), 'yaml-syntax', 'a list in brackets cannot continue in the lines below it', {
-    hint: hasPassword(inside) ? outline : `${lead} ${shown(units.map(asLine))}`,
-    outline,
+  source.report(getLineSpan(head), 'yaml-syntax', 'a list in brackets cannot continue in the lines below it', {
+    hint: hasPassword(inside) ? privateHint : `${lead} ${quoteLines(units.map(asLine))}`,
+    privateHint,
   });
   return true;
 }
@@ -63,8 +63,8 @@ function reportClosedList(head: Line, [next]: readonly Line[], source: Source): 
 /** Reports fields that are indented wrongly below an entry of one line, or that follow the mere name of a unit. */
 function reportFieldsBelow(below: readonly Line[], source: Source): boolean {
   for (const [index, head] of below.entries()) {
-    const join = head.indent === below[0]?.indent ? joinerOf(head.text) : undefined;
-    const fields = takeWhile(below.slice(index + 1, index + mostFields), ({ text, indent }) => {
+    const join = head.indent === below[0]?.indent ? createFieldJoiner(head.text) : undefined;
+    const fields = takeWhile(below.slice(index + 1, index + maxJoinedFields), ({ text, indent }) => {
       const key = /^(?:- )?(\w+): ?[^\s|>]/.exec(text)?.[1];
       return key !== undefined && (indent > head.indent || entryKeys.includes(key));
     });
@@ -72,11 +72,13 @@ function reportFieldsBelow(below: readonly Line[], source: Source): boolean {
     if (!join || !wrong) continue;
 
     const joined = join(fields.map(({ text }) => text.replace(/^(?:- )?(\w+): ?/, '$1: ')).join(', '));
-    const outline = 'write the entry with its kind and its fields in one pair of braces: `{ KIND: …, FIELD: … }`';
-    const [from, to] = [head, fields.at(-1) ?? head].map(line => source.lineOf(placeOf(line)));
+    const privateHint = 'write the entry with its kind and its fields in one pair of braces: `{ KIND: …, FIELD: … }`';
+    const [from, to] = [head, fields.at(-1) ?? head].map(line => source.lineOf(getLineSpan(line)));
     const hint =
-      hasPassword(joined) || /header/i.test(joined) ? outline : `write lines ${from} to ${to} as ${shown([joined])}`;
-    source.report(placeOf(wrong), 'yaml-syntax', 'this field stands outside of its entry', { hint, outline });
+      hasPassword(joined) || /header/i.test(joined)
+        ? privateHint
+        : `write lines ${from} to ${to} as ${quoteLines([joined])}`;
+    source.report(getLineSpan(wrong), 'yaml-syntax', 'this field stands outside of its entry', { hint, privateHint });
     return true;
   }
   return false;
@@ -89,7 +91,7 @@ function mayFollow(head: Line, line: Line): boolean {
 }
 
 /** Returns a function that adds fields to an entry of one line. */
-function joinerOf(text: string): ((fields: string) => string) | undefined {
+function createFieldJoiner(text: string): ((fields: string) => string) | undefined {
   if (text.endsWith('}')) return fields => `${text.slice(0, -1).trimEnd()}, ${fields} }`;
   const [, dash = '', key, value] = /^(- )?(?:([\w.-]+): +)?([^\s,{]*[^\s,:])$/.exec(text) ?? [];
   if (value === undefined) return undefined;
@@ -99,7 +101,7 @@ function joinerOf(text: string): ((fields: string) => string) | undefined {
 }
 
 /** Says how a line with a key becomes part of the list above it. */
-function intoList({ text }: Line): string {
+function describeMoveIntoList({ text }: Line): string {
   const [key = ''] = text.split(':');
   if (entryKeys.includes(key)) return 'start it in the same column as the kind of its entry';
   if (Object.hasOwn(topFields.shape, key)) return 'move it to the top level, without indentation';
@@ -109,34 +111,36 @@ function intoList({ text }: Line): string {
 function reportOtherForm(below: readonly Line[], source: Source): boolean {
   const [first] = below;
   if (!first || !/^(- |[\w.-]+:)/.test(first.text)) return false;
-  const isOdd = (line: Line) => (isItem(first) ? /^[\w.-]+:/.test(line.text) : isItem(line));
-  const odd = below.filter(line => line.indent === first.indent && isOdd(line));
+  const hasOtherForm = (line: Line) => (isItem(first) ? /^[\w.-]+:/.test(line.text) : isItem(line));
+  const mismatched = below.filter(line => line.indent === first.indent && hasOtherForm(line));
   // YAML allows the list under `name:` to begin in the column of the name.
-  if (!isItem(first) && below.some(line => line.text.endsWith(':') && below[below.indexOf(line) + 1] === odd[0]))
+  if (!isItem(first) && below.some(line => line.text.endsWith(':') && below[below.indexOf(line) + 1] === mismatched[0]))
     return false;
 
-  for (const line of odd) {
+  for (const line of mismatched) {
     if (isItem(first)) {
-      const hint = intoList(line);
-      source.report(placeOf(line), 'yaml-syntax', 'this line is no item of the list above it', {
+      const hint = describeMoveIntoList(line);
+      source.report(getLineSpan(line), 'yaml-syntax', 'this line is no item of the list above it', {
         hint,
-        isGeneral: true,
+        isGeneric: true,
       });
     } else {
       const item = line.text.slice(2).trim();
-      const outline = 'write `NAME: { … }` in place of `- …`';
+      const privateHint = 'write `NAME: { … }` in place of `- …`';
       const hint =
-        hasPassword(item) || /^(\w+:)?\//.test(item) ? outline : `write this line as ${shown([withName(item)])}`;
-      source.report(placeOf(line), 'yaml-syntax', 'a list item cannot stand among entries with names', {
+        hasPassword(item) || /^(\w+:)?\//.test(item)
+          ? privateHint
+          : `write this line as ${quoteLines([addDerivedName(item)])}`;
+      source.report(getLineSpan(line), 'yaml-syntax', 'a list item cannot stand among entries with names', {
         hint,
-        outline,
+        privateHint,
       });
     }
   }
-  return odd.length > 0;
+  return mismatched.length > 0;
 }
 
-function withName(item: string): string {
+function addDerivedName(item: string): string {
   const [, kind, value = ''] = /^(?:\{ *)?([\w-]+): +([^,}]*)/.exec(item) ?? [];
   if (kind === undefined) return `${nameOfUnit(item)}: ${completeUnitName(item)}`;
   if (value.startsWith('{')) return item;
@@ -152,9 +156,9 @@ function reportUnitFile(lines: readonly Line[], source: Source): boolean {
   const words = new Set(settings.flatMap(({ text }) => text.slice(text.indexOf('=') + 1).split(/ +/)));
   const items = Array.from(words, word => (word.startsWith('/') ? `{ mount: ${word} }` : word));
   const lead = "in place of systemd's lines, write `version: 1` and";
-  source.report(placeOf(first), 'yaml-syntax', 'this is a line of a systemd unit, not YAML', {
-    hint: `${lead} ${shown([`prerequisites: [${items.join(', ')}]`])}`,
-    outline: `${lead} \`prerequisites: [UNIT, …]\``,
+  source.report(getLineSpan(first), 'yaml-syntax', 'this is a line of a systemd unit, not YAML', {
+    hint: `${lead} ${quoteLines([`prerequisites: [${items.join(', ')}]`])}`,
+    privateHint: `${lead} \`prerequisites: [UNIT, …]\``,
   });
   return true;
 }

@@ -5,7 +5,7 @@ import { nearest } from '../lib/nearest.ts';
  * For each key of muster.yaml, the words that users of systemd, Compose, Ansible or Kubernetes may write instead. They
  * feed the "did you mean" hints, and are listed without `-` and `_`.
  */
-const otherWords = Object.entries({
+const synonyms = Object.entries({
   after: 'depends dependson dependencies needs wants requires',
   requires: 'require',
   required: 'mandatory require critical',
@@ -54,7 +54,7 @@ const otherWords = Object.entries({
   prerequisites: 'requirements waitfor conditions dependencies',
   services: 'units daemons start',
 }).flatMap(([meant, words]) => words.split(' ').map(word => ({ word, meant })));
-const meanings = Map.groupBy(otherWords, ({ word }) => word);
+const synonymsByWord = Map.groupBy(synonyms, ({ word }) => word);
 
 /** Returns a key without the differences between `on_timeout`, `on-timeout` and `OnTimeout`. */
 export function plainWord(word: string): string {
@@ -63,7 +63,7 @@ export function plainWord(word: string): string {
 
 /** Returns the first allowed word of which `word` is a synonym. */
 export function synonymOf(word: string, allowed: readonly string[]): string | undefined {
-  return meanings.get(plainWord(word))?.find(({ meant }) => allowed.includes(meant))?.meant;
+  return synonymsByWord.get(plainWord(word))?.find(({ meant }) => allowed.includes(meant))?.meant;
 }
 
 /** Returns the first allowed word of which `word` is a synonym, or else the allowed word with the nearest spelling. */

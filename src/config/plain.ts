@@ -21,16 +21,16 @@ export function wordsIn(value: Plain | undefined): string[] {
 }
 
 /** A hint fits on a few lines, so it never needs more values or a longer text. */
-const mostValues = 100;
-const longestText = 500;
+const maxValues = 100;
+const maxTextLength = 500;
 
 /** Returns the value of a node, or undefined if it is too large for a hint. Merge keys (`<<`) are carried out. */
 export function plainOf(root: Node): Plain | undefined {
-  let budget = mostValues;
+  let budget = maxValues;
   const convert = (node: Node): Plain => {
     if (--budget < 0) return null;
     if (isScalar(node)) {
-      if (node.source.length > longestText) budget = -1;
+      if (node.source.length > maxTextLength) budget = -1;
       // YAML would turn `1.10` into 1.1.
       return typeof node.value === 'number' && String(node.value) !== node.source ? node.source : (node.value as Plain);
     }

@@ -70,7 +70,7 @@ export interface UnitTimeouts {
 
 export const noneKnown: UnitTimeouts = { start: new Map(), stop: new Map() };
 
-export interface LongestWait {
+interface LongestWait {
   /**
    * The longest wait for the prerequisites, including the random start delay (`stack.stagger`) and the pause after a
    * crash (`rejoin.pause`).
@@ -95,7 +95,7 @@ export interface LongestWait {
 }
 
 /** muster lets a start job wait in systemd's queue for at least this long, even if the deadline is shorter. */
-const leastQueueTime: Milliseconds = 30_000;
+const minQueueTimeMs: Milliseconds = 30_000;
 /**
  * Maps pacemaker and pacemaker_remote to the sbd unit that systemd starts before them. sbd can delay their start for a
  * long time (SBD_DELAY_START).
@@ -106,9 +106,9 @@ export const waitsInFront: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** systemd's DefaultTimeoutStartSec and DefaultTimeoutStopSec. */
-const defaultTimeout: Milliseconds = 90_000;
+const defaultTimeoutMs: Milliseconds = 90_000;
 /** The TimeoutStopSec= that pacemaker's packages set. */
-const pacemakerStopTimeout: Milliseconds = 1_800_000;
+const pacemakerStopTimeoutMs: Milliseconds = 1_800_000;
 
 /**
  * Computes the order and the worst-case times of `muster up`. `timeouts` holds systemd's start and stop timeouts of the
@@ -116,24 +116,27 @@ const pacemakerStopTimeout: Milliseconds = 1_800_000;
  */
 export function planRun(config: Config, timeouts: UnitTimeouts = noneKnown): Plan {
   const { deadline, rejoin, stopAfterPacemaker } = config;
-  const behind = behindTheGate(config);
+  const deferred = behindTheGate(config);
   const waiting = servicesBehindTheCluster(config).filter(({ requires }) => requires.length > 0);
-  const services = config.services.map(each => planService(each, timeouts, waiting.includes(each) ? deadline : 0));
+  const services = config.services.map(service =>
+    planService(service, timeouts, waiting.includes(service) ? deadline : 0),
+  );
 
   const layers = layersOf(new Map(config.prerequisites.map(({ name, after }) => [name, after])));
   const ordered = config.prerequisites.toSorted((a, b) => (layers.get(a.name) ?? 0) - (layers.get(b.name) ?? 0));
-  const atTheGate = ordered.filter(({ name }) => !behind.has(name));
-  const chains = longestChains(atTheGate, deadline);
+  const beforeCorosync = ordered.filter(({ name }) => !deferred.has(name));
+  const chains = findLongestChains(beforeCorosync, deadline);
 
   const prerequisites = ordered.map(({ name, description, spec, required, implicit, after, stable, timeout }) => {
     const text = describeSpec(spec);
-    const requiredBy = behind.get(name) ?? [];
+    const requiredBy = deferred.get(name) ?? [];
     const latest =
-      chains.get(name)?.at ?? Math.max(...requiredBy.map(unit => deadline + turnOf(unit, services) + deadline));
+      chains.get(name)?.at ??
+      Math.max(...requiredBy.map(unit => deadline + computeLatestStart(unit, services) + deadline));
     return { name, description, kind: spec.kind, text, required, implicit, after, stable, timeout, requiredBy, latest };
   });
 
-  const longest = longestWait(config, services, timeouts);
+  const longest = computeLongestWait(config, services, timeouts);
   // The critical path is the `after` chain of prerequisites that times out last. In a tie the chain with the most
   // members wins, then the first one.
   const criticalPath = namesOf([...chains.values()].sort((a, b) => b.at - a.at || b.length - a.length)[0]);
@@ -141,11 +144,11 @@ export function planRun(config: Config, timeouts: UnitTimeouts = noneKnown): Pla
 }
 
 function planService(service: Service, timeouts: UnitTimeouts, longestRequired: Milliseconds): PlannedService {
-  const { backoff, ready, requires, ...same } = service;
-  const startTimeout = service.startTimeout ?? timeouts.start.get(service.unit) ?? defaultTimeout;
+  const { backoff, ready, requires, ...unchanged } = service;
+  const startTimeout = service.startTimeout ?? timeouts.start.get(service.unit) ?? defaultTimeoutMs;
   const pauses = Array.from({ length: service.attempts - 1 }, (_, i) => backoff.initial * backoff.factor ** i);
   return {
-    ...same,
+    ...unchanged,
     requires: longestRequired > 0 ? requires : [],
     longestRequired,
     startTimeout,
@@ -159,21 +162,27 @@ function planService(service: Service, timeouts: UnitTimeouts, longestRequired: 
  * Computes the worst-case duration of `muster up`. Start times add up because services start in order, but their
  * readiness checks overlap, each beginning when its service is active.
  */
-function longestWait(config: Config, planned: readonly PlannedService[], { start, stop }: UnitTimeouts): LongestWait {
+function computeLongestWait(
+  config: Config,
+  planned: readonly PlannedService[],
+  { start, stop }: UnitTimeouts,
+): LongestWait {
   const { deadline, stack, rejoin } = config;
-  const readyAt = (one: PlannedService) =>
-    turnOf(one.unit, planned) + one.longestRequired + one.longestStart + one.readyTimeout;
+  const readyAt = (service: PlannedService) =>
+    computeLatestStart(service.unit, planned) + service.longestRequired + service.longestStart + service.readyTimeout;
   const prerequisites = deadline + stack.stagger;
   const services = Math.max(0, ...planned.map(readyAt)) + stack.settle;
 
   const queued = sum(planned, ({ unit, attempts }) => {
-    const inFront = start.get(waitsInFront.get(unit) ?? '') ?? 0;
-    return Math.max(deadline, leastQueueTime, inFront) + (attempts - 1) * inFront;
+    const sbdTimeout = start.get(waitsInFront.get(unit) ?? '') ?? 0;
+    return Math.max(deadline, minQueueTimeMs, sbdTimeout) + (attempts - 1) * sbdTimeout;
   });
   const stopping = sum(planned, ({ unit, evenIfHeld }) => {
     // muster does not stop services with `evenIfHeld`, such as pcsd, so they add no stop time.
     if (evenIfHeld) return 0;
-    return stop.get(unit) ?? (unit === pacemaker || unit === pacemakerRemote ? pacemakerStopTimeout : defaultTimeout);
+    return (
+      stop.get(unit) ?? (unit === pacemaker || unit === pacemakerRemote ? pacemakerStopTimeoutMs : defaultTimeoutMs)
+    );
   });
 
   const once = prerequisites + services + queued;
@@ -183,19 +192,19 @@ function longestWait(config: Config, planned: readonly PlannedService[], { start
 }
 
 /** Returns the longest time from the start of the first service until muster has started all services before `unit`. */
-function turnOf(unit: string, services: readonly PlannedService[]): Milliseconds {
-  const place = services.findIndex(service => service.unit === unit);
-  return sum(services.slice(0, place), ({ longestRequired, longestStart }) => longestRequired + longestStart);
+function computeLatestStart(unit: string, services: readonly PlannedService[]): Milliseconds {
+  const index = services.findIndex(service => service.unit === unit);
+  return sum(services.slice(0, index), ({ longestRequired, longestStart }) => longestRequired + longestStart);
 }
 
 /**
  * The worst-case time (`at`) at which a prerequisite times out. `before` points to the slowest prerequisite that it
  * waits for, so that muster can trace the longest chain of waits.
  */
-type Latest = Chain & { readonly at: Milliseconds };
+type TimedChain = Chain & { readonly at: Milliseconds };
 
-function longestChains(ordered: readonly Prerequisite[], deadline: Milliseconds): ReadonlyMap<string, Latest> {
-  const chains = new Map<string, Latest>();
+function findLongestChains(ordered: readonly Prerequisite[], deadline: Milliseconds): ReadonlyMap<string, TimedChain> {
+  const chains = new Map<string, TimedChain>();
   for (const { name, after, timeout = deadline } of ordered) {
     const [before] = after.flatMap(other => chains.get(other) ?? []).sort((a, b) => b.at - a.at);
     const { at = 0, length = 0 } = before ?? {};
@@ -204,6 +213,6 @@ function longestChains(ordered: readonly Prerequisite[], deadline: Milliseconds)
   return chains;
 }
 
-function sum<Item>(items: readonly Item[], numberOf: (item: Item) => number): number {
-  return items.reduce((total, item) => total + numberOf(item), 0);
+function sum<Item>(items: readonly Item[], getNumber: (item: Item) => number): number {
+  return items.reduce((total, item) => total + getNumber(item), 0);
 }

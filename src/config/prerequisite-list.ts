@@ -28,8 +28,8 @@ export interface ListContext {
 /** Returns the prerequisites in the order of the file, or undefined if `node` is neither a list nor a mapping. */
 export function listPrerequisites(node: Node, context: ListContext): Listed[] | undefined {
   if (isMap(node)) return node.items.map(entry => ({ entry: withUnitKind(entry) }));
-  if (isSeq(node)) return fromItems(node.items, context);
-  return hasSuffix(node) ? fromItems([node], context) : undefined;
+  if (isSeq(node)) return nameListItems(node.items, context);
+  return hasSuffix(node) ? nameListItems([node], context) : undefined;
 }
 
 export function unitOf(fields: Node): string | undefined {
@@ -37,19 +37,19 @@ export function unitOf(fields: Node): string | undefined {
   return unit === '' ? undefined : completeUnitName(unit);
 }
 
-function fromItems(items: readonly Node[], { source, kinds, earlier }: ListContext): Listed[] {
-  const units = namesOfUnits(items.filter(isUnit));
+function nameListItems(items: readonly Node[], { source, kinds, earlier }: ListContext): Listed[] {
+  const unitNames = nameUnitItems(items.filter(isUnit));
   const named = new Set(items.filter(item => isNamed(item, kinds)));
-  const given = [...named].flatMap(entriesOf).map(({ key }) => key.source);
-  const unique = uniqueNames([...earlier, ...units.values(), ...given]);
+  const explicitNames = [...named].flatMap(entriesOf).map(({ key }) => key.source);
+  const makeUnique = uniqueNames([...earlier, ...unitNames.values(), ...explicitNames]);
 
   const listed = items.flatMap((item): Listed[] => {
     if (named.has(item)) return entriesOf(item).map(entry => ({ entry: withUnitKind(entry) }));
-    if (!isUnit(item)) return [{ entry: entryAt(unique(derivedName(item, kinds)), item), item }];
+    if (!isUnit(item)) return [{ entry: entryAt(makeUnique(deriveItemName(item, kinds)), item), item }];
 
-    const name = units.get(item);
+    const name = unitNames.get(item);
     // An alias repeats the same node, and a unit counts once.
-    units.delete(item);
+    unitNames.delete(item);
     return name === undefined ? [] : [{ entry: entryAt(name, mapAt(item, [['unit', item]])), item }];
   });
   reportDuplicates(listed, source);
@@ -67,9 +67,9 @@ function isUnit(item: Node): boolean {
  * Names the first item of each unit. Two units can yield the same name, such as `a@b` and `a-b`, so the second gets its
  * place among the units appended.
  */
-function namesOfUnits(units: readonly Node[]): Map<Node, string> {
+function nameUnitItems(unitItems: readonly Node[]): Map<Node, string> {
   const byName = new Map<string, Node>();
-  for (const [unit] of Map.groupBy(units, each => completeUnitName(textOf(each))).values()) {
+  for (const [unit] of Map.groupBy(unitItems, node => completeUnitName(textOf(node))).values()) {
     const name = nameOfUnit(textOf(unit));
     if (unit) byName.set(byName.has(name) ? `${name}-${byName.size + 1}` : name, unit);
   }
@@ -77,7 +77,7 @@ function namesOfUnits(units: readonly Node[]): Map<Node, string> {
 }
 
 /** Before a unit, these keys are another word for the kind or say how systemd relates to it. So they are no names. */
-const unitWords = /^(name|service|systemd|daemon|before|conflicts|requires|wants)$/i;
+const unitKeyPattern = /^(name|service|systemd|daemon|before|conflicts|requires|wants)$/i;
 
 /** Tells `- data: { mount: … }` from `- mount: …`. A name may be that of a kind, as in `- clock: { clock: … }`. */
 function isNamed(item: Node, kinds: KindTable): boolean {
@@ -85,7 +85,7 @@ function isNamed(item: Node, kinds: KindTable): boolean {
     const kind = Object.hasOwn(kinds, key) ? kinds[key] : undefined;
     if (kind?.parts) return false;
     if (isMap(value)) return true;
-    if (unitWords.test(key) || fieldNames.includes(key)) return false;
+    if (unitKeyPattern.test(key) || fieldNames.includes(key)) return false;
     // `- file: /etc/key` has another word for a kind, and no name.
     const isKindWord = synonymOf(key, Object.keys(kinds)) !== undefined || isThing(key) || key === 'sleep';
     const isOtherWord = isScalar(value) && isKindWord;
@@ -95,7 +95,7 @@ function isNamed(item: Node, kinds: KindTable): boolean {
   return entriesOf(item).length > 0 && entriesOf(item).every(isNamedEntry);
 }
 
-function derivedName(item: Node, kinds: KindTable): string {
+function deriveItemName(item: Node, kinds: KindTable): string {
   const kind = entriesOf(item).find(({ key }) => Object.hasOwn(kinds, key.source));
   if (!kind) return 'item';
   const [subject = kind.value] = isSeq(kind.value) ? kind.value.items : [];
@@ -106,7 +106,7 @@ function reportDuplicates(listed: readonly Listed[], source: Source): void {
   const firstLines = new Map<string, number>();
   for (const { key } of listed.map(({ entry }) => entry)) {
     const line = firstLines.get(key.source);
-    const advice = { hint: 'give one of the two another name', isGeneral: true } as const;
+    const advice = { hint: 'give one of the two another name', isGeneric: true } as const;
     if (line === undefined) firstLines.set(key.source, source.lineOf(key));
     else source.report(key, 'duplicate-key', `${quote(key.source)} is given twice: first in line ${line}`, advice);
   }

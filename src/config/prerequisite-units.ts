@@ -26,19 +26,19 @@ export interface PrerequisiteUnit {
  * exist.
  */
 export function prerequisiteUnits(config: Config): PrerequisiteUnit[] {
-  return config.prerequisites.flatMap(prerequisite => unitsOf(prerequisite, prerequisite.spec, false));
+  return config.prerequisites.flatMap(prerequisite => collectUnits(prerequisite, prerequisite.spec, false));
 }
 
 /** Returns the units that have to start for the prerequisites. `beforeCorosync` leaves out those of later services. */
 export function awaitedUnits(config: Config, { beforeCorosync = false } = {}): ReadonlySet<string> {
-  const later = beforeCorosync ? behindTheGate(config) : new Map();
+  const deferred = beforeCorosync ? behindTheGate(config) : new Map();
   const awaited = prerequisiteUnits(config).filter(
-    one => one.state !== 'inactive' && !later.has(one.prerequisite.name),
+    entry => entry.state !== 'inactive' && !deferred.has(entry.prerequisite.name),
   );
   return new Set(awaited.map(({ unit }) => unit));
 }
 
-function unitsOf(prerequisite: Prerequisite, spec: ConditionSpec, alternative: boolean): PrerequisiteUnit[] {
+function collectUnits(prerequisite: Prerequisite, spec: ConditionSpec, alternative: boolean): PrerequisiteUnit[] {
   const { kind, settings } = spec;
   if (kind === 'not') return [];
   if (kind === 'unit') {
@@ -51,12 +51,12 @@ function unitsOf(prerequisite: Prerequisite, spec: ConditionSpec, alternative: b
   }
 
   const parts = partsOf(spec);
-  const isAlternative = alternative || neededParts(spec) !== parts.length;
-  return parts.flatMap(part => unitsOf(prerequisite, part, isAlternative));
+  const isAlternative = alternative || countNeededParts(spec) !== parts.length;
+  return parts.flatMap(part => collectUnits(prerequisite, part, isAlternative));
 }
 
 /** Returns how many of the conditions listed under `all`, `any` or `atLeast` must be met. */
-function neededParts(spec: ConditionSpec): number {
+function countNeededParts(spec: ConditionSpec): number {
   if (spec.kind === 'any') return 1;
   if (spec.kind === 'atLeast') return spec.settings.count;
   return partsOf(spec).length;
@@ -68,14 +68,14 @@ function neededParts(spec: ConditionSpec): number {
  * after pacemaker require do not.
  */
 export function unitsUnderTheCluster(config: Config): string[] {
-  const behind = behindTheGate(config);
-  const own = new Set(config.services.map(service => service.unit));
+  const deferred = behindTheGate(config);
+  const serviceUnits = new Set(config.services.map(service => service.unit));
   const units = prerequisiteUnits(config).filter(
-    ({ prerequisite, state }) => state === 'active' && !behind.has(prerequisite.name),
+    ({ prerequisite, state }) => state === 'active' && !deferred.has(prerequisite.name),
   );
 
   const usesIscsi = config.prerequisites.some(({ spec }) => leavesOf(spec).some(({ kind }) => kind === 'iscsi'));
   const iscsiUnits = usesIscsi ? [...loginUnits, 'iscsid.service'] : [];
   const all = new Set([...units.map(({ unit }) => unit), ...iscsiUnits, ...config.stopAfterPacemaker]);
-  return [...all].filter(unit => !own.has(unit));
+  return [...all].filter(unit => !serviceUnits.has(unit));
 }

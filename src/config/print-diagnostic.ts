@@ -11,14 +11,15 @@ import type { SourceText } from './source-text.ts';
 
 /** Prints all problems, with an empty line between them. `sources` may lack files that could not be read. */
 export function printDiagnostics(diagnostics: readonly Diagnostic[], sources: readonly SourceText[]): string {
-  const lines = new Map(sources.map(({ file, text }) => [file, linesWithoutHeaders(text)]));
-  const shownLine = (each: Diagnostic) => (each.isConcealed ? '' : lineOf(each, lines.get(each.file) ?? []));
-  const printed = diagnostics.map(each => printOne(each, shownLine(each)));
-  if (diagnostics.some(each => each.isConcealed)) printed.push(whereToSeeMore(sources));
+  const lines = new Map(sources.map(({ file, text }) => [file, splitAndMaskHeaders(text)]));
+  const shownLine = (diagnostic: Diagnostic) =>
+    diagnostic.isConcealed ? '' : getRedactedLine(diagnostic, lines.get(diagnostic.file) ?? []);
+  const printed = diagnostics.map(diagnostic => formatDiagnostic(diagnostic, shownLine(diagnostic)));
+  if (diagnostics.some(diagnostic => diagnostic.isConcealed)) printed.push(explainConcealment(sources));
   return printed.join('\n');
 }
 
-function whereToSeeMore(sources: readonly SourceText[]): string {
+function explainConcealment(sources: readonly SourceText[]): string {
   const [main = defaultFile] = sources.map(({ file }) => file);
   const command = main === defaultFile ? 'muster check' : `muster check --config ${shellQuote(printable(main))}`;
   const file = printable(sources.find(({ isPrivate }) => isPrivate)?.file ?? main);
@@ -26,12 +27,12 @@ function whereToSeeMore(sources: readonly SourceText[]): string {
 }
 
 /** At most this many columns of the source line are shown. */
-const widest = 100;
+const maxShownColumns = 100;
 /** If a faulty line of muster.yaml is too long to print whole, muster shows this many columns before the mistake. */
-const leadIn = 30;
+const columnsBeforeMistake = 30;
 const tabStop = 4;
 
-function printOne(diagnostic: Diagnostic, line: string): string {
+function formatDiagnostic(diagnostic: Diagnostic, line: string): string {
   const { file, line: number, column, length, code, message, severity, allowed, hint } = diagnostic;
   const margin = ' '.repeat(String(number).length + 2);
   const rows = [
@@ -39,9 +40,9 @@ function printOne(diagnostic: Diagnostic, line: string): string {
   ];
 
   if (line.trim() !== '') {
-    const cells = cut(cellsOf(line), column - 1);
-    const before = widthOf(cells.filter(({ index }) => index < column - 1));
-    const under = widthOf(cells.filter(({ index }) => index < column - 1 + Math.max(length, 1))) - before;
+    const cells = truncateAround(splitIntoCells(line), column - 1);
+    const before = sumWidths(cells.filter(({ index }) => index < column - 1));
+    const under = sumWidths(cells.filter(({ index }) => index < column - 1 + Math.max(length, 1))) - before;
     rows.push(` ${number} | ${cells.map(cell => cell.shown).join('')}`.trimEnd());
     rows.push(`${margin}| ${' '.repeat(before)}${'^'.repeat(Math.max(under, 1))}`);
   }
@@ -61,7 +62,7 @@ interface Cell {
   readonly width: number;
 }
 
-function cellsOf(line: string): readonly Cell[] {
+function splitIntoCells(line: string): readonly Cell[] {
   let column = 0;
   return Array.from(line, (character, index) => {
     const shown = character === '\t' ? ' '.repeat(tabStop - (column % tabStop)) : printable(character);
@@ -72,19 +73,19 @@ function cellsOf(line: string): readonly Cell[] {
 }
 
 /** Returns the part of a long line around `point`, with an ellipsis where something is cut off. */
-function cut(cells: readonly Cell[], point: number): readonly Cell[] {
-  if (widthOf(cells) <= widest) return cells;
+function truncateAround(cells: readonly Cell[], point: number): readonly Cell[] {
+  if (sumWidths(cells) <= maxShownColumns) return cells;
 
   let start = Math.min(point, cells.length);
-  for (let kept = 0; start > 0 && kept < leadIn; start--) kept += cells[start - 1]?.width ?? 0;
+  for (let kept = 0; start > 0 && kept < columnsBeforeMistake; start--) kept += cells[start - 1]?.width ?? 0;
   let end = start;
-  for (let kept = 0; end < cells.length && kept < widest; end++) kept += cells[end]?.width ?? 0;
+  for (let kept = 0; end < cells.length && kept < maxShownColumns; end++) kept += cells[end]?.width ?? 0;
 
   const ellipsis = (index: number, isCut: boolean) => (isCut ? [{ index, shown: '…', width: 1 }] : []);
   return [...ellipsis(-1, start > 0), ...cells.slice(start, end), ...ellipsis(Infinity, end < cells.length)];
 }
 
-function widthOf(cells: readonly Cell[]): number {
+function sumWidths(cells: readonly Cell[]): number {
   return cells.reduce((sum, cell) => sum + cell.width, 0);
 }
 
@@ -92,7 +93,7 @@ function widthOf(cells: readonly Cell[]): number {
  * Before it prints a faulty line, muster searches this many characters on each side of the mistake for secrets. It
  * searches more than it prints, because a printed word may be the value of a `--password` that is cut off.
  */
-const around = 500;
+const secretSearchRadius = 500;
 /**
  * muster looks this many lines above an error for a program name, because a command in YAML may have one argument per
  * line. The program decides which options hold secrets, such as `-P` for ipmitool.
@@ -103,10 +104,12 @@ const linesAbove = 16;
  * Returns the line of a problem with its secrets masked. It reads the lines above too, because an option and its value
  * may be in two lines.
  */
-function lineOf({ line: number, column }: Diagnostic, lines: readonly string[]): string {
+function getRedactedLine({ line: number, column }: Diagnostic, lines: readonly string[]): string {
   const line = Array.from(lines[number - 1] ?? '');
-  const [from, to] = [Math.max(0, column - around), column + around];
-  const above = lines.slice(Math.max(0, number - 1 - linesAbove), number - 1).map(each => `${each.slice(-around)}\n`);
+  const [from, to] = [Math.max(0, column - secretSearchRadius), column + secretSearchRadius];
+  const above = lines
+    .slice(Math.max(0, number - 1 - linesAbove), number - 1)
+    .map(text => `${text.slice(-secretSearchRadius)}\n`);
   const lead = Array.from(above.join(''));
   const redacted = redactFileText([...lead, ...line.slice(from, to)].join(''), sameLength);
   return [...line.slice(0, from), ...Array.from(redacted).slice(lead.length), ...line.slice(to)].join('');
@@ -116,7 +119,7 @@ function lineOf({ line: number, column }: Diagnostic, lines: readonly string[]):
  * Splits muster.yaml into lines and masks every value under a `headers:` key, because any HTTP header may be a secret.
  * It handles both `headers: { … }` and indented blocks.
  */
-function linesWithoutHeaders(saved: string): readonly string[] {
+function splitAndMaskHeaders(saved: string): readonly string[] {
   const lines = saved.replace(/^\ufeff/, '').split(/\r?\n/);
   const hide = (text: string) => text.replace(/(?<=:)[^}]+/, sameLength);
 

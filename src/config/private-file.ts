@@ -11,29 +11,29 @@ import type { Diagnostic } from './diagnostic.ts';
 const othersMayRead = 0o004;
 const othersMayEnter = 0o001;
 /** The kernel follows at most this many symbolic links in one path. */
-const mostLinks = 40;
+const maxSymlinks = 40;
 
 /**
  * Checks whether every user can read the file that the absolute `path` leads to. Returns false in doubt, and never
  * throws.
  */
 export async function isPublic(path: string, files: Pick<Files, 'entry'>): Promise<boolean> {
-  const ahead = path.split('/').filter(Boolean);
-  let here = '/';
-  let links = 0;
+  const remainingParts = path.split('/').filter(Boolean);
+  let currentPath = '/';
+  let symlinkCount = 0;
 
-  for (let name = ahead.shift(); name !== undefined; name = ahead.shift()) {
-    const entry = await files.entry(join(here, name)).catch(logError);
-    if (!entry || links > mostLinks) return false;
+  for (let name = remainingParts.shift(); name !== undefined; name = remainingParts.shift()) {
+    const entry = await files.entry(join(currentPath, name)).catch(logError);
+    if (!entry || symlinkCount > maxSymlinks) return false;
     if (entry.target === undefined) {
       if ((entry.mode & (entry.type === 'directory' ? othersMayEnter : othersMayRead)) === 0) return false;
-      here = join(here, name);
+      currentPath = join(currentPath, name);
       continue;
     }
 
-    links += 1;
-    if (entry.target.startsWith('/')) here = '/';
-    ahead.unshift(...entry.target.split('/').filter(Boolean));
+    symlinkCount += 1;
+    if (entry.target.startsWith('/')) currentPath = '/';
+    remainingParts.unshift(...entry.target.split('/').filter(Boolean));
   }
   return true;
 }

@@ -37,26 +37,26 @@ export interface Surroundings {
 }
 
 /**
- * Parses, merges and validates the configuration. The first text is muster.yaml and the others are its drop-ins, where
+ * Parses, merges and validates the configuration. The first text is muster.yaml and the others are its fragments, where
  * a later one overrides an earlier one.
  */
 export function readConfig(
   texts: readonly SourceText[],
   kinds: KindTable = allKinds,
-  surroundings: Surroundings = { quorumDevice: false, pcsd: true },
+  optionalServices: Surroundings = { quorumDevice: false, pcsd: true },
 ): ReadResult {
   const sources = texts.map(text => new Source(text));
-  const parts: FilePart[] = [];
+  const parsedFiles: ParsedFile[] = [];
   for (const [index, source] of sources.entries()) {
-    const earlier = parts.flatMap(part => part.prerequisites.map(({ name }) => name));
-    const part = readFile({ source, kinds, earlier }, index === 0);
-    if (part) parts.push(part);
+    const earlier = parsedFiles.flatMap(parsed => parsed.prerequisites.map(({ name }) => name));
+    const parsed = parseFile({ source, kinds, earlier }, index === 0);
+    if (parsed) parsedFiles.push(parsed);
   }
-  const written = mergeFiles(parts, surroundings);
+  const written = mergeFiles(parsedFiles, optionalServices);
   const implicit = implicitPrerequisites(written, kinds);
   // Check references between entries only if every file could be parsed. An unparsed file may define the prerequisites
   // that would seem to be missing.
-  const isComplete = parts.length === sources.length;
+  const isComplete = parsedFiles.length === sources.length;
   const merged = isComplete ? resolveReferences(written, implicit) : written;
   if (isComplete) checkAll(merged);
 
@@ -76,9 +76,9 @@ export function readConfig(
     onUnmet: top.onUnmet ?? defaults.onUnmet,
     prerequisites: [...merged.prerequisites.flatMap(({ prerequisite }) => prerequisite ?? []), ...implicit],
     services,
-    // A drop-in adds to `stopAfterPacemaker` instead of replacing it. A unit that silently left the list could stop
+    // A fragment adds to `stopAfterPacemaker` instead of replacing it. A unit that silently left the list could stop
     // before pacemaker and get the node fenced.
-    stopAfterPacemaker: [...new Set(parts.flatMap(part => part.top.stopAfterPacemaker ?? []))],
+    stopAfterPacemaker: [...new Set(parsedFiles.flatMap(parsed => parsed.top.stopAfterPacemaker ?? []))],
     stack: withDefaults<Stack>(defaults.stack, top.stack),
     fallback: top.fallback ?? defaults.fallback,
     publish: top.publish ?? defaults.publish,
@@ -87,22 +87,22 @@ export function readConfig(
   return { config: deepFreeze(config) };
 }
 
-const aboveList = 'put the lines `version: 1` and `prerequisites:` above the list';
+const bareListHint = 'put the lines `version: 1` and `prerequisites:` above the list';
 
 /** The settings of one file. `units` is null if the file does not list services. */
-type FilePart = Pick<Merged, 'top' | 'prerequisites'> & { readonly units: Merged['units'] | null };
+type ParsedFile = Pick<Merged, 'top' | 'prerequisites'> & { readonly units: Merged['units'] | null };
 
 /**
  * Parses and validates one configuration file. Returns null if it has syntax errors or is not a YAML mapping, because
  * its settings are then unknown.
  */
-function readFile(context: ListContext, isMain: boolean): FilePart | null {
+function parseFile(context: ListContext, isMain: boolean): ParsedFile | null {
   const { source, kinds } = context;
   const root = parseYaml(source);
   if (!root) return null;
   if (root === 'empty') {
     const hint = 'it needs at least the line `version: 1`';
-    // Commenting out all lines of a drop-in is a way to switch it off.
+    // Commenting out all lines of a fragment is a way to switch it off.
     if (isMain) source.report(startOfFile, 'empty-file', 'the file is empty', general(hint));
     return { top: {}, prerequisites: [], units: null };
   }
@@ -113,7 +113,7 @@ function readFile(context: ListContext, isMain: boolean): FilePart | null {
       root,
       'wrong-type',
       message,
-      general(isSeq(root) ? aboveList : 'begin with the line `version: 1`'),
+      general(isSeq(root) ? bareListHint : 'begin with the line `version: 1`'),
     );
   }
   if (isMain && !entryOf(root, 'version')) {
@@ -126,7 +126,7 @@ function readFile(context: ListContext, isMain: boolean): FilePart | null {
   const prerequisites = entryOf(root, 'prerequisites')?.value;
   const services = entryOf(root, 'services');
   const only = (key: string) => key !== 'prerequisites' && key !== 'services';
-  const advise = (entry: Entry, map: Node) => (map === root ? adviceForUnknown(entry, root, kinds) : undefined);
+  const advise = (entry: Entry, map: Node) => (map === root ? hintForUnknownKey(entry, root, kinds) : undefined);
   return {
     top: validate(topFields, root, source, { only, advise }) ?? {},
     prerequisites: readPrerequisites(prerequisites, context),
@@ -134,7 +134,7 @@ function readFile(context: ListContext, isMain: boolean): FilePart | null {
   };
 }
 
-function adviceForUnknown(entry: Entry, root: Node, kinds: KindTable): Advice | undefined {
+function hintForUnknownKey(entry: Entry, root: Node, kinds: KindTable): Advice | undefined {
   if (entry.key.source === 'timeout' && !entryOf(root, 'deadline')) return general(adviceForTimeout);
   const unused = Object.keys(topFields.shape).filter(key => !entryOf(root, key));
   const misspelt = nearest(entry.key.source, unused);
@@ -148,18 +148,18 @@ function adviceForUnknown(entry: Entry, root: Node, kinds: KindTable): Advice | 
 }
 
 /**
- * Merges muster.yaml and its drop-ins. A later file replaces a prerequisite, service or top-level key of the same name
- * in place, and appends new ones. `services` in muster.yaml replaces the default list, whereas in a drop-in it only
+ * Merges muster.yaml and its fragments. A later file replaces a prerequisite, service or top-level key of the same name
+ * in place, and appends new ones. `services` in muster.yaml replaces the default list, whereas in a fragment it only
  * changes or extends the list.
  */
-function mergeFiles(parts: readonly FilePart[], surroundings: Surroundings): Merged {
-  const prerequisites = new Map(parts.flatMap(part => part.prerequisites).map(each => [each.name, each]));
-  const units = new Map(parts.flatMap(part => part.units ?? []).map(each => [each.name, each]));
-  const base = parts[0]?.units ? [] : defaultUnits(surroundings);
+function mergeFiles(parsedFiles: readonly ParsedFile[], optionalServices: Surroundings): Merged {
+  const prerequisites = new Map(parsedFiles.flatMap(parsed => parsed.prerequisites).map(entry => [entry.name, entry]));
+  const units = new Map(parsedFiles.flatMap(parsed => parsed.units ?? []).map(entry => [entry.name, entry]));
+  const base = parsedFiles[0]?.units ? [] : listDefaultUnits(optionalServices);
   const order = [...new Set([...base, ...units.keys()])];
 
   return {
-    top: parts.reduce<TopFields>((top, part) => ({ ...top, ...part.top }), {}),
+    top: parsedFiles.reduce<TopFields>((top, parsed) => ({ ...top, ...parsed.top }), {}),
     prerequisites: [...prerequisites.values()],
     services: order.flatMap(unit => (units.has(unit) ? (units.get(unit)?.service ?? []) : defaultService(unit))),
     units: order.flatMap(unit => units.get(unit) ?? []),
@@ -170,7 +170,7 @@ function mergeFiles(parts: readonly FilePart[], surroundings: Surroundings): Mer
  * Returns the services to start if muster.yaml lists none. With a quorum device, corosync-qdevice is added to cast its
  * vote. It starts between corosync and pacemaker, as with `pcs cluster start`.
  */
-function defaultUnits({ quorumDevice, pcsd }: Surroundings): readonly string[] {
+function listDefaultUnits({ quorumDevice, pcsd }: Surroundings): readonly string[] {
   const installed = defaults.services.filter(unit => pcsd || unit !== 'pcsd.service');
   return installed.flatMap(unit => (unit === pacemaker && quorumDevice ? [qdevice, unit] : unit));
 }
@@ -184,7 +184,7 @@ function implicitPrerequisites({ top, services, prerequisites }: Merged, kinds: 
   const wanted = top.implicit !== false && services.some(({ unit }) => unit === corosync);
   if (!kinds[name] || !wanted || prerequisites.some(({ kind }) => kind === name)) return [];
 
-  const namesake = prerequisites.find(each => each.name === name);
+  const namesake = prerequisites.find(entry => entry.name === name);
   if (namesake) {
     const message = `\`${name}\` is the name of the prerequisite that muster adds by itself`;
     const hint = 'choose another name, or write `implicit: false` at the top level';

@@ -68,10 +68,11 @@ export function readPrerequisites(section: Node | undefined, context: ListContex
   if (!section || isNothing(section)) return [];
 
   const { source, kinds } = context;
-  const where = surroundingOf(section, kinds);
+  const hintContext = surroundingOf(section, kinds);
   const listed = listPrerequisites(section, context);
   if (!listed) {
-    const advice = rewriteSection(section, where) ?? general('list units under it, or items such as `- mount: PATH`');
+    const advice =
+      rewriteSection(section, hintContext) ?? general('list units under it, or items such as `- mount: PATH`');
     source.report(
       section,
       'wrong-type',
@@ -84,92 +85,101 @@ export function readPrerequisites(section: Node | undefined, context: ListContex
   const extra = listed[fields.mostPrerequisites];
   if (extra) source.report(extra.entry.key, 'too-many', `more than ${fields.mostPrerequisites} prerequisites`);
   const kept = listed.slice(0, fields.mostPrerequisites);
-  const stray = reportStrayFields(
-    kept.map(each => asRow(each, context)),
+  const strayIndexes = reportStrayFields(
+    kept.map(listedEntry => toSectionItem(listedEntry, context)),
     source,
-    where,
+    hintContext,
   );
   return kept
-    .filter((_, index) => !stray.has(index))
+    .filter((_, index) => !strayIndexes.has(index))
     .map(({ entry, item }) =>
-      source.withOneRemedy(
-        () => readPrerequisite({ entry, item }, source, kinds),
-        () => adviceForName(entry) ?? rewriteEntry(entry, item, where),
+      source.withSingleHint(
+        () => parsePrerequisite({ entry, item }, source, kinds),
+        () => adviceForName(entry) ?? rewriteEntry(entry, item, hintContext),
       ),
     );
 }
 
-function asRow({ entry: { key, value }, item }: Listed, { kinds, earlier }: ListContext): Row {
+function toSectionItem({ entry: { key, value }, item }: Listed, { kinds, earlier }: ListContext): Row {
   const isComplete = entriesOf(value).some(field => Object.hasOwn(kinds, field.key.source));
   if (!item && isNothing(value)) return { at: key, name: key.source, fields: {}, isComplete };
   if (!item && !isComplete) return { at: key, fields: fieldsOf(mapAt(key, [[key.source, value]])), isComplete };
-  // In a drop-in, an item with fields replaces an earlier entry only if it has a name.
+  // In a fragment, an item with fields replaces an earlier entry only if it has a name.
   return { at: key, name: item && earlier.length === 0 ? undefined : key.source, fields: fieldsOf(value), isComplete };
 }
 
 /** Returns what a hint must know to show prerequisites that fit into `section` and are valid. */
 export function surroundingOf(section: Node | undefined, kinds: KindTable): Surrounding {
-  const isValid = (meant: Fields): boolean => {
-    const source = new Source({ file: '', text: oneLineOf({ name: meant }) });
+  const isValid = (guessed: Fields): boolean => {
+    const source = new Source({ file: '', text: oneLineOf({ name: guessed }) });
     const root = parseYaml(source);
     const [entry] = root === null || root === 'empty' ? [] : entriesOf(root);
-    if (entry) readPrerequisite({ entry }, source, kinds);
+    if (entry) parsePrerequisite({ entry }, source, kinds);
     return source.diagnostics().length === 0;
   };
   return { section, isValid };
 }
 
-function readPrerequisite({ entry, item }: Listed, source: Source, kinds: KindTable): DeclaredPrerequisite {
+function parsePrerequisite({ entry, item }: Listed, source: Source, kinds: KindTable): DeclaredPrerequisite {
   const { key: at, value: map } = entry;
   const name = at.source;
-  const nameIsFine = fields.prerequisiteName.test(name);
-  if (!nameIsFine) {
+  const isNameValid = fields.prerequisiteName.test(name);
+  if (!isNameValid) {
     const hint = `use letters, digits, \`-\`, \`_\` and \`.\`, at most ${fields.longestName}, and start with a letter or digit`;
     source.report(at, 'bad-name', `${quote(name)} cannot be the name of a prerequisite`, general(hint));
   }
   if (!isMap(map)) {
     const advice = adviceForPrerequisite(entry);
     if (item) source.report(item, 'wrong-type', 'this item is neither a unit nor a mapping with a kind', advice);
-    else reportNoMap(entry, source, advice);
+    else reportNotAMapping(entry, source, advice);
     return { name, source, at, kind: undefined, after: [], starts: [], prerequisite: null };
   }
 
   const scope = { source, kinds, common: sharedKeys, depth: 0 };
-  const kind = chooseKind(map, at, scope);
-  const spec = kind && readOutermost(kind, map, scope);
+  const kind = parseConditionKind(map, at, scope);
+  const spec = kind && parseOutermostCondition(kind, map, scope);
   const common = validate(fields.commonFields, map, source, { only: key => commonKeys.includes(key) });
-  const given = validate(fields.pollingFields, map, source, { only: key => pollingKeys.includes(key) });
+  const pollingSettings = validate(fields.pollingFields, map, source, { only: key => pollingKeys.includes(key) });
 
   let prerequisite: Prerequisite | null = null;
-  if (nameIsFine && spec && common && given) {
+  if (isNameValid && spec && common && pollingSettings) {
     const { description, required = true, timeout, after = [], stable = 0 } = common;
-    const polling = fields.pollingFrom(given);
+    const polling = fields.pollingFrom(pollingSettings);
     prerequisite = { name, description, spec, required, timeout, after, stable, polling, implicit: false };
   }
 
-  const after = namesIn(map, 'after', source);
-  return { name, unit: unitOf(map), source, at, kind: kind?.key, after, starts: unitStarts(map, source), prerequisite };
+  const after = parseNameList(map, 'after', source);
+  return {
+    name,
+    unit: unitOf(map),
+    source,
+    at,
+    kind: kind?.key,
+    after,
+    starts: findUnitStarts(map, source),
+    prerequisite,
+  };
 }
 
 /**
  * Reads the top-level condition of a prerequisite. It refuses the polling fields `every` and `backoff` if the system
  * reports every change as an event, because they would have no effect.
  */
-function readOutermost(kind: TableKind, map: MapNode, scope: Scope): ConditionSpec | null {
-  const refusePolling = (whose: string) => {
+function parseOutermostCondition(kind: TableKind, map: MapNode, scope: ConditionParseContext): ConditionSpec | null {
+  const refusePolling = (subject: string) => {
     const hint = 'remove it, because muster polls only kinds without events';
     for (const { key } of map.items.filter(({ key }) => pollingKeys.includes(key.source))) {
-      const message = `\`${key.source}\` has no effect on ${whose}, because the system reports every change`;
+      const message = `\`${key.source}\` has no effect on ${subject}, because the system reports every change`;
       scope.source.report(key, 'not-polled', message, general(hint));
     }
   };
 
   if (kind.polled === false) {
     refusePolling(`\`${kind.key}\``);
-    return readSpec(kind, map, { ...scope, common: commonKeys }, pollingKeys);
+    return parseConditionSpec(kind, map, { ...scope, common: commonKeys }, pollingKeys);
   }
 
-  const spec = readSpec(kind, map, scope);
+  const spec = parseConditionSpec(kind, map, scope);
   if (spec && !isPolled(spec, scope.kinds)) refusePolling(`these parts of \`${kind.key}\``);
   return spec;
 }
@@ -179,13 +189,13 @@ export function isPolled(spec: ConditionSpec, kinds: KindTable): boolean {
   return leavesOf(spec).some(({ kind }) => kinds[kind]?.polled === true);
 }
 
-function reportNoMap({ key, value }: Entry, source: Source, advice: Advice): null {
+function reportNotAMapping({ key, value }: Entry, source: Source, advice: Advice): null {
   const message = `${quote(key.source)} must be a mapping, not ${nameOf(value)}`;
   return source.report(placeOf(value, key), 'wrong-type', message, advice);
 }
 
 /** Returns the names in the list under `key`, and reports a name that occurs twice. */
-function namesIn(map: MapNode, key: string, source: Source): Mention[] {
+function parseNameList(map: MapNode, key: string, source: Source): Mention[] {
   const list = entryOf(map, key)?.value;
   if (!isSeq(list)) return [];
 
@@ -202,7 +212,7 @@ function namesIn(map: MapNode, key: string, source: Source): Mention[] {
  * Finds the units with `start: true`, also nested under `all`, `any` and the like. It uses plain loops, because YAML
  * aliases can nest 2,000 levels deep and callbacks would take too much stack.
  */
-function unitStarts(node: Node, source: Source, negated = false, found: UnitStart[] = []): UnitStart[] {
+function findUnitStarts(node: Node, source: Source, negated = false, found: UnitStart[] = []): UnitStart[] {
   if (isScalar(node)) return found;
 
   const unit = entryOf(node, 'unit')?.value;
@@ -210,8 +220,8 @@ function unitStarts(node: Node, source: Source, negated = false, found: UnitStar
   if (isScalar(unit) && isScalar(start?.value) && start.value.value === true)
     found.push({ name: completeUnitName(unit.source), source, at: start.key, negated });
 
-  if (isSeq(node)) for (const item of node.items) unitStarts(item, source, negated, found);
-  for (const { key, value } of entriesOf(node)) unitStarts(value, source, negated || key.source === 'not', found);
+  if (isSeq(node)) for (const item of node.items) findUnitStarts(item, source, negated, found);
+  for (const { key, value } of entriesOf(node)) findUnitStarts(value, source, negated || key.source === 'not', found);
   return found;
 }
 
@@ -228,14 +238,14 @@ export function readServices(
   }
 
   const rows = value.items.map((at): Row => {
-    const given = isScalar(at) ? { unit: at.source } : fieldsOf(at);
-    return { at, fields: given, isComplete: given?.['unit'] !== undefined };
+    const settings = isScalar(at) ? { unit: at.source } : fieldsOf(at);
+    return { at, fields: settings, isComplete: settings?.['unit'] !== undefined };
   });
   const isValid = (joined: Fields) => fields.serviceFields.safeParse(joined).success;
-  const stray = reportStrayFields(rows, source, { section: value, isValid });
+  const strayIndexes = reportStrayFields(rows, source, { section: value, isValid });
   const services = value.items
-    .filter((_, index) => !stray.has(index))
-    .flatMap(item => readService(item, source, kinds) ?? []);
+    .filter((_, index) => !strayIndexes.has(index))
+    .flatMap(item => parseService(item, source, kinds) ?? []);
   const firstLines = new Map<string, number>();
   for (const { name, at } of services) {
     const line = firstLines.get(name);
@@ -245,9 +255,9 @@ export function readServices(
   return services;
 }
 
-function readService(node: Node, source: Source, kinds: KindTable): DeclaredService | null {
+function parseService(node: Node, source: Source, kinds: KindTable): DeclaredService | null {
   if (textOf(node) !== '') {
-    const unit = readUnit(node, source);
+    const unit = parseUnitName(node, source);
     return unit && { ...unit, requires: [], service: defaultService(unit.name) };
   }
   if (!isMap(node)) {
@@ -261,15 +271,15 @@ function readService(node: Node, source: Source, kinds: KindTable): DeclaredServ
     return source.report(only.key, 'missing-key', `${quote(only.key.source)} is not a field of a service`, advice);
   }
 
-  const given = validate(fields.serviceFields, node, source);
+  const settings = validate(fields.serviceFields, node, source);
   const named = entryOf(node, 'unit')?.value;
   const readyEntry = entryOf(node, 'ready');
-  const unit = named && textOf(named) !== '' ? readUnit(named, source) : null;
-  const ready = readyEntry && readReady(readyEntry, source, kinds);
-  const requires = namesIn(node, 'requires', source);
+  const unit = named && textOf(named) !== '' ? parseUnitName(named, source) : null;
+  const ready = readyEntry && parseReadyCondition(readyEntry, source, kinds);
+  const requires = parseNameList(node, 'requires', source);
   if (!unit) return null;
 
-  const service = given && ready !== null ? fields.serviceFrom(unit.name, given, ready) : null;
+  const service = settings && ready !== null ? fields.serviceFrom(unit.name, settings, ready) : null;
   return { ...unit, requires, service };
 }
 
@@ -277,7 +287,7 @@ export function defaultService(unit: string): Service {
   return fields.serviceFrom(unit, {});
 }
 
-function readUnit(at: Node, source: Source): Mention | null {
+function parseUnitName(at: Node, source: Source): Mention | null {
   const text = textOf(at);
   const name = completeUnitName(text);
   const type = unitType(name) ?? 'unit';
@@ -300,14 +310,15 @@ function readUnit(at: Node, source: Source): Mention | null {
   return source.report(at, 'bad-name', `${quote(text)} cannot be the name of a systemd unit`, { hint });
 }
 
-function readReady(entry: Entry, source: Source, kinds: KindTable): ConditionSpec | null {
-  if (!isMap(entry.value)) return reportNoMap(entry, source, general('such as `ready: { tcp: "127.0.0.1:2224" }`'));
+function parseReadyCondition(entry: Entry, source: Source, kinds: KindTable): ConditionSpec | null {
+  if (!isMap(entry.value))
+    return reportNotAMapping(entry, source, general('such as `ready: { tcp: "127.0.0.1:2224" }`'));
   const scope = { source, kinds, common: [], depth: 0 };
-  const kind = chooseKind(entry.value, entry.key, scope);
-  const spec = kind && readSpec(kind, entry.value, scope);
+  const kind = parseConditionKind(entry.value, entry.key, scope);
+  const spec = kind && parseConditionSpec(kind, entry.value, scope);
 
   const message = '`start` is only for prerequisites, because `ready` only checks';
-  for (const { at } of unitStarts(entry.value, source))
+  for (const { at } of findUnitStarts(entry.value, source))
     source.report(at, 'bad-value', message, { hint: 'remove `start`' });
   return spec;
 }
@@ -316,7 +327,7 @@ function readReady(entry: Entry, source: Source, kinds: KindTable): ConditionSpe
  * The context for reading one condition such as `{ tcp: … }`. The condition is a prerequisite, the `ready` of a
  * service, or nested under `all`, `any`, `atLeast` or `not`.
  */
-interface Scope {
+interface ConditionParseContext {
   readonly source: Source;
   readonly kinds: KindTable;
   /**
@@ -332,13 +343,13 @@ interface Scope {
  * `all`, `any`, `atLeast` and `not` may be nested this deep. Deeper nesting is unreadable, and slow because each level
  * scans all levels below it.
  */
-const deepestNesting = 5;
+const maxNestingDepth = 5;
 
 /**
  * Returns the kind of a prerequisite, such as `tcp`, by looking at the keys of its YAML mapping. Reports an error if
  * the keys name no kind or several. The error points at the wrong key, or else at the position `owner`.
  */
-function chooseKind(map: MapNode, owner: SourceSpan, scope: Scope): TableKind | null {
+function parseConditionKind(map: MapNode, owner: SourceSpan, scope: ConditionParseContext): TableKind | null {
   const { source, kinds } = scope;
   const [first, second] = map.items.map(({ key }) => key).filter(key => Object.hasOwn(kinds, key.source));
   const kind = first && kinds[first.source];
@@ -358,38 +369,43 @@ function chooseKind(map: MapNode, owner: SourceSpan, scope: Scope): TableKind | 
  * Reports a prerequisite that has no key for a known kind, such as `tcp` or `mount`. A key such as `timout` is reported
  * as a misspelled option, and the first other unknown key as an unknown kind.
  */
-function reportNoKind(map: MapNode, owner: SourceSpan, { source, kinds, common }: Scope): null {
+function reportNoKind(map: MapNode, owner: SourceSpan, { source, kinds, common }: ConditionParseContext): null {
   const allowed = Object.keys(kinds);
   const advise = (word: string) => didYouMean(meantBy(word, allowed)) ?? adviceForKind(word);
 
-  let meant: Entry | undefined;
+  let unknownKind: Entry | undefined;
   for (const entry of map.items.filter(({ key }) => !common.includes(key.source))) {
     if (advise(entry.key.source) || fieldNames.includes(entry.key.source) || !meantBy(entry.key.source, common))
-      meant ??= entry;
+      unknownKind ??= entry;
     else reportUnknownKey(entry, map, source, { allowed: common });
   }
 
-  if (!meant) {
+  if (!unknownKind) {
     const hint = 'write its fields beside the kind that they belong to, as in `{ unit: …, required: false }`';
     return source.report(owner, 'no-kind', 'a kind is missing, so there is nothing to wait for', {
       allowed,
       ...general(hint),
     });
   }
-  const { key } = meant;
-  const advice = adviceForOtherKey(meant) ?? general(advise(key.source));
+  const { key } = unknownKind;
+  const advice = adviceForOtherKey(unknownKind) ?? general(advise(key.source));
   return source.report(key, 'unknown-kind', `unknown kind ${quote(key.source)}`, { allowed, ...advice });
 }
 
 /**
- * Validates the settings of one condition, such as `{ tcp: … }`, and reads the conditions nested in it. `refused` lists
+ * Validates the settings of one condition, such as `{ tcp: … }`, and reads the conditions nested in it. `reportedKeys` lists
  * the keys that the caller has already reported as errors.
  */
-function readSpec(kind: TableKind, map: MapNode, scope: Scope, refused: readonly string[] = []): ConditionSpec | null {
+function parseConditionSpec(
+  kind: TableKind,
+  map: MapNode,
+  scope: ConditionParseContext,
+  reportedKeys: readonly string[] = [],
+): ConditionSpec | null {
   const { source, common, depth } = scope;
-  const own = allowedKeys(kind.schema);
-  const allowed = depth === 0 ? [...own, ...common] : own;
-  const unknown = map.items.filter(({ key }) => !allowed.includes(key.source) && !refused.includes(key.source));
+  const kindKeys = allowedKeys(kind.schema);
+  const allowed = depth === 0 ? [...kindKeys, ...common] : kindKeys;
+  const unknown = map.items.filter(({ key }) => !allowed.includes(key.source) && !reportedKeys.includes(key.source));
   for (const entry of unknown) {
     if (common.includes(entry.key.source)) {
       const message = `\`${entry.key.source}\` belongs to the whole prerequisite, not to a part`;
@@ -397,8 +413,8 @@ function readSpec(kind: TableKind, map: MapNode, scope: Scope, refused: readonly
     } else reportUnknownKey(entry, map, source, { allowed });
   }
 
-  const settings = validate(kind.schema, map, source, { only: key => own.includes(key) });
-  const parts = kind.parts && readParts(kind.parts, map, { ...scope, depth: depth + 1 });
+  const settings = validate(kind.schema, map, source, { only: key => kindKeys.includes(key) });
+  const parts = kind.parts && parseNestedConditions(kind.parts, map, { ...scope, depth: depth + 1 });
   if (settings === null || parts === null || unknown.length > 0) return null;
 
   const shown = source.isPrivate && kind.conceal ? kind.conceal(settings) : settings;
@@ -407,7 +423,11 @@ function readSpec(kind: TableKind, map: MapNode, scope: Scope, refused: readonly
   return { kind: kind.key, settings: parts ? { ...settings, parts } : shown } as ConditionSpec;
 }
 
-function readParts({ path, form }: Required<TableKind>['parts'], map: MapNode, scope: Scope): ConditionSpec[] | null {
+function parseNestedConditions(
+  { path, form }: Required<TableKind>['parts'],
+  map: MapNode,
+  scope: ConditionParseContext,
+): ConditionSpec[] | null {
   const { source, depth } = scope;
   const [node, key, missing] = follow(map, path);
   const nodes = form === 'one' ? [node] : isSeq(node) && node.items;
@@ -421,10 +441,10 @@ function readParts({ path, form }: Required<TableKind>['parts'], map: MapNode, s
       return source.report(placeOf(part, key), 'wrong-type', message, general('such as `{ mount: /srv/data }`'));
     }
     const start = part.items[0]?.key ?? part;
-    if (depth > deepestNesting)
-      return source.report(start, 'too-deep', `combinations can be nested ${deepestNesting} deep, not deeper`);
-    const kind = chooseKind(part, start, scope);
-    return kind && readSpec(kind, part, scope);
+    if (depth > maxNestingDepth)
+      return source.report(start, 'too-deep', `combinations can be nested ${maxNestingDepth} deep, not deeper`);
+    const kind = parseConditionKind(part, start, scope);
+    return kind && parseConditionSpec(kind, part, scope);
   });
   return parts.every(part => part !== null) ? parts : null;
 }

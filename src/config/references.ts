@@ -9,50 +9,54 @@ import { createNameResolver, type Named } from './names.ts';
 import type { Mention } from './read-entries.ts';
 import { didYouMean } from './validate.ts';
 
-const mostListed = 20;
+const maxListedNames = 20;
 
 export function resolveReferences(merged: Merged, implicit: readonly Named[]): Merged {
   const known = [...merged.prerequisites, ...implicit];
   const resolve = createNameResolver(known);
   const resolveAll = (mentions: readonly Mention[]): Mention[] =>
     mentions.flatMap(mention => {
-      const meant = resolve(mention.name);
-      if (meant.length === 1) return meant.map(name => ({ ...mention, name }));
-      if (meant.length === 0) reportUnknown(mention, known);
-      else reportAmbiguous(mention, meant);
+      const matches = resolve(mention.name);
+      if (matches.length === 1) return matches.map(name => ({ ...mention, name }));
+      if (matches.length === 0) reportUnknown(mention, known);
+      else reportAmbiguous(mention, matches);
       return [];
     });
 
   const prerequisites = merged.prerequisites.map(entry => {
     const after = resolveAll(entry.after);
-    return { ...entry, after, prerequisite: entry.prerequisite && { ...entry.prerequisite, after: namesOf(after) } };
+    return {
+      ...entry,
+      after,
+      prerequisite: entry.prerequisite && { ...entry.prerequisite, after: listUniqueNames(after) },
+    };
   });
-  const required = new Map(merged.units.map(({ name, requires }) => [name, namesOf(resolveAll(requires))]));
+  const required = new Map(merged.units.map(({ name, requires }) => [name, listUniqueNames(resolveAll(requires))]));
   const services = merged.services.map(service => ({ ...service, requires: required.get(service.unit) ?? [] }));
   return { ...merged, prerequisites, services };
 }
 
-const namesOf = (entries: readonly Named[]): string[] => [...new Set(entries.map(({ name }) => name))];
+const listUniqueNames = (entries: readonly Named[]): string[] => [...new Set(entries.map(({ name }) => name))];
 
 /** corosync no longer waits for an entry that a later service requires, so the entry must be beyond doubt. */
-function reportAmbiguous({ name, source, at }: Mention, meant: readonly string[]): void {
-  const advice = { allowed: meant.slice(0, mostListed), ...general('write the name of the entry that you mean') };
+function reportAmbiguous({ name, source, at }: Mention, matches: readonly string[]): void {
+  const advice = { allowed: matches.slice(0, maxListedNames), ...general('write the name of the entry that you mean') };
   source.report(at, 'unknown-prerequisite', `several prerequisites have the unit ${quote(name)}`, advice);
 }
 
 function reportUnknown({ name, source, at }: Mention, known: readonly Named[]): void {
   source.report(at, 'unknown-prerequisite', `there is no prerequisite ${quote(name)}`, () => {
-    const names = namesOf(known);
+    const names = listUniqueNames(known);
     // A person may name a list item by its subject, such as `/srv/data`.
     const derived = isUnitName(name)
       ? undefined
       : names.find(candidate => `-${candidate}`.endsWith(`-${nameOfUnit(name)}`));
-    const meant = derived ?? nearest(name, [...names, ...known.flatMap(({ unit }) => unit ?? [])]);
+    const suggestion = derived ?? nearest(name, [...names, ...known.flatMap(({ unit }) => unit ?? [])]);
     const addUnit = `to wait for that unit, add the prerequisite \`${asName(name)}: ${name}\``;
     return {
-      allowed: names.length <= mostListed ? names : undefined,
-      hint: didYouMean(meant) ?? (isUnitName(name) ? addUnit : undefined),
-      outline: 'write the name of a prerequisite, or the unit of a `unit` entry',
+      allowed: names.length <= maxListedNames ? names : undefined,
+      hint: didYouMean(suggestion) ?? (isUnitName(name) ? addUnit : undefined),
+      privateHint: 'write the name of a prerequisite, or the unit of a `unit` entry',
     };
   });
 }

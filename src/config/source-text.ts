@@ -32,26 +32,29 @@ export const startOfFile = span(0, 0);
 /** The size limit of a file in bytes. A thousand prerequisites with comments fill a third of it. */
 export const largestFile = 524_288;
 /** muster reports at most this many problems. More would help nobody, and each costs a search in the text. */
-const mostProblems = 100;
-const theRest: Problem = ['too-many', `more than ${mostProblems} problems: the rest is not shown`];
-const mostOddCharacters = 10;
+const maxProblems = 100;
+const tooManyProblems: Problem = ['too-many', `more than ${maxProblems} problems: the rest is not shown`];
+const maxForbiddenCharacters = 10;
 /** The decoder puts this character in place of bytes that are not UTF-8. */
-const unreadable = '\ufffd';
+const replacementCharacter = '\ufffd';
 /**
  * Matches control characters and invalid Unicode, which muster.yaml must not contain. A carriage return without a line
  * feed counts too, because it looks like a line break but the parser sees none.
  */
-const oddCharacter =
+const forbiddenCharacterPattern =
   /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f-\u0084\u0086-\u009f\ufffd\ufffe\uffff]|\r(?!\n)|\p{Surrogate}/gu;
 
 /** A problem, and its hint for the case that the file is private. */
-interface Found {
+interface RecordedProblem {
   readonly problem: Diagnostic;
-  readonly outline: string | undefined;
+  readonly privateHint: string | undefined;
 }
 
-function withAdvice(problem: Diagnostic, { allowed, hint, outline, isGeneral }: Advice): Found {
-  return { problem: { ...problem, allowed, hint: hint && redactFileText(hint) }, outline: isGeneral ? hint : outline };
+function attachHint(problem: Diagnostic, { allowed, hint, privateHint, isGeneric }: Advice): RecordedProblem {
+  return {
+    problem: { ...problem, allowed, hint: hint && redactFileText(hint) },
+    privateHint: isGeneric ? hint : privateHint,
+  };
 }
 
 /** A file that is being read. It collects its problems, in any order. */
@@ -59,16 +62,16 @@ export class Source {
   /** The text without a byte order mark. It is empty if the file is too large. */
   readonly text: string;
   readonly isPrivate: boolean;
-  private readonly saved: SourceText;
+  private readonly original: SourceText;
   private readonly isTooLarge: boolean;
   private readonly lines = new LineCounter();
-  private readonly found: Found[] = [];
+  private readonly problems: RecordedProblem[] = [];
 
-  constructor(saved: SourceText) {
-    this.saved = saved;
-    this.isPrivate = saved.isPrivate === true;
-    this.isTooLarge = Buffer.byteLength(saved.text) > largestFile;
-    this.text = this.isTooLarge ? '' : withReadableComments(saved.text.replace(/^\ufeff/, ''));
+  constructor(original: SourceText) {
+    this.original = original;
+    this.isPrivate = original.isPrivate === true;
+    this.isTooLarge = Buffer.byteLength(original.text) > largestFile;
+    this.text = this.isTooLarge ? '' : replaceBadBytesInComments(original.text.replace(/^\ufeff/, ''));
     this.lines.addNewLine(0);
     for (const { index } of this.text.matchAll(/\n/g)) this.lines.addNewLine(index + 1);
   }
@@ -78,8 +81,8 @@ export class Source {
    * place of the invalid value.
    */
   report({ range: [start, end] }: SourceSpan, ...problem: Problem): null {
-    const { text, found } = this;
-    if (found.length > mostProblems) return null;
+    const { text, problems } = this;
+    if (problems.length > maxProblems) return null;
 
     const from = Math.min(Math.max(start, 0), text.length);
     const { line, col } = this.lines.linePos(from);
@@ -87,23 +90,23 @@ export class Source {
     const column = Array.from(text.slice(from - col + 1, from)).length + 1;
     const { length } = Array.from(restOfLine.slice(0, Math.max(end - from, 0)));
 
-    const [code, message, advice = {}] = found.length < mostProblems ? problem : theRest;
-    const place = { file: this.saved.file, line, column, length };
+    const [code, message, advice = {}] = problems.length < maxProblems ? problem : tooManyProblems;
+    const place = { file: this.original.file, line, column, length };
     const bare: Diagnostic = { severity: 'error', code, message: redactFileText(printable(message)), ...place };
-    found.push(withAdvice(bare, typeof advice === 'function' ? advice() : advice));
+    problems.push(attachHint(bare, typeof advice === 'function' ? advice() : advice));
     return null;
   }
 
   /**
-   * Runs `read`. If that reports problems and `remedy` knows one hint that removes them all, only the first problem
+   * Runs `read`. If that reports problems and `findHint` knows one hint that removes them all, only the first problem
    * stays, with that hint.
    */
-  withOneRemedy<Result>(read: () => Result, remedy: () => Advice | undefined): Result {
-    const before = this.found.length;
+  withSingleHint<Result>(read: () => Result, findHint: () => Advice | undefined): Result {
+    const before = this.problems.length;
     const result = read();
-    const first = this.found[before];
-    const advice = first && this.found.length <= mostProblems ? remedy() : undefined;
-    if (first && advice) this.found.splice(before, Infinity, withAdvice(first.problem, advice));
+    const first = this.problems[before];
+    const advice = first && this.problems.length <= maxProblems ? findHint() : undefined;
+    if (first && advice) this.problems.splice(before, Infinity, attachHint(first.problem, advice));
     return result;
   }
 
@@ -120,10 +123,10 @@ export class Source {
    * explains them, such as Mac line ends, it returns only that. With `concealed`, they repeat nothing of the file.
    */
   diagnostics({ concealed } = { concealed: false }): Diagnostic[] {
-    const cause = this.found.length > 0 && commonCause(this.saved.file, this.saved.text);
-    const all = cause ? [{ problem: cause, outline: cause.hint }] : this.found;
+    const cause = this.problems.length > 0 && commonCause(this.original.file, this.original.text);
+    const all = cause ? [{ problem: cause, privateHint: cause.hint }] : this.problems;
     return all
-      .map(({ problem, outline }) => (concealed ? concealProblem(problem, outline) : problem))
+      .map(({ problem, privateHint }) => (concealed ? concealProblem(problem, privateHint) : problem))
       .toSorted((a, b) => a.line - b.line || a.column - b.column);
   }
 
@@ -131,27 +134,27 @@ export class Source {
    * Reports control characters and bytes that are not UTF-8. Returns null if the text is not worth parsing, because it
    * is too large or binary.
    */
-  checkText(): true | null {
+  validateText(): true | null {
     if (this.isTooLarge) {
       const hint = 'this is probably the wrong file';
       return this.report(startOfFile, 'too-large', 'the file is larger than 512 KiB', { hint });
     }
 
-    const odd = Array.from(this.text.matchAll(oddCharacter));
-    const [first] = odd;
-    if (first && odd.length > mostOddCharacters) {
-      const message = `this is not a text file: ${oddName(first[0])} and ${odd.length - 1} more like it`;
+    const forbidden = Array.from(this.text.matchAll(forbiddenCharacterPattern));
+    const [first] = forbidden;
+    if (first && forbidden.length > maxForbiddenCharacters) {
+      const message = `this is not a text file: ${describeCharacter(first[0])} and ${forbidden.length - 1} more like it`;
       return this.report(span(first.index), 'not-text', message, { hint: 'the file must be UTF-8 text' });
     }
 
     const hint = 'the file must be UTF-8 text without control characters';
-    for (const { 0: character, index } of odd)
-      this.report(span(index), 'not-text', `${oddName(character)} does not belong in the file`, { hint });
+    for (const { 0: character, index } of forbidden)
+      this.report(span(index), 'not-text', `${describeCharacter(character)} does not belong in the file`, { hint });
     return true;
   }
 }
 
-function oddName(character: string): string {
+function describeCharacter(character: string): string {
   const code = (character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');
   if (code === 'FFFD') return 'a byte that is not UTF-8';
   return code === '0000' ? 'a NUL byte' : `the control character U+${code}`;
@@ -161,11 +164,12 @@ function oddName(character: string): string {
  * Replaces bytes that were not UTF-8 with `?` inside YAML comments, so that they cause no error there. All offsets stay
  * the same.
  */
-function withReadableComments(text: string): string {
-  if (!text.includes(unreadable)) return text;
+function replaceBadBytesInComments(text: string): string {
+  if (!text.includes(replacementCharacter)) return text;
   let readable = '';
   for (const { token, at } of tokensOf(text))
-    if (token.startsWith('#')) readable += text.slice(readable.length, at) + token.replaceAll(unreadable, '?');
+    if (token.startsWith('#'))
+      readable += text.slice(readable.length, at) + token.replaceAll(replacementCharacter, '?');
   return readable + text.slice(readable.length);
 }
 
@@ -175,8 +179,8 @@ function withReadableComments(text: string): string {
  */
 export function foreignComments(sources: readonly SourceText[]): { readonly file: string; readonly line: number }[] {
   return sources
-    .filter(({ text }) => text.includes(unreadable))
-    .map(({ file, text }) => ({ file, line: text.slice(0, text.indexOf(unreadable)).split('\n').length }));
+    .filter(({ text }) => text.includes(replacementCharacter))
+    .map(({ file, text }) => ({ file, line: text.slice(0, text.indexOf(replacementCharacter)).split('\n').length }));
 }
 
 /** Decodes a file as UTF-8, or as UTF-16 if it begins with the byte order mark that Windows writes. */
@@ -191,13 +195,13 @@ export function decodeText(bytes: Buffer): string {
  * The YAML lexer inserts these control characters as tokens of its own, for example to mark the start of a document.
  * They are not in the file, so muster must not count them when it computes the position of a token.
  */
-const markers: ReadonlySet<string> = new Set(['\u0002', '\u001f', '\u0018']);
+const lexerMarkers: ReadonlySet<string> = new Set(['\u0002', '\u001f', '\u0018']);
 
 /** Yields the YAML tokens of the text, each with its offset. */
 export function* tokensOf(text: string): Generator<{ readonly token: string; readonly at: number }> {
   let at = 0;
   for (const token of new Lexer().lex(text)) {
     yield { token, at };
-    if (!markers.has(token)) at += token.length;
+    if (!lexerMarkers.has(token)) at += token.length;
   }
 }

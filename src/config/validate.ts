@@ -15,7 +15,7 @@ import { entriesOf, entryOf, follow, nameOf, placeOf, textOf, type Entry, type N
 type Issue = z.core.$ZodIssue;
 type Schema = z.core.$ZodType;
 
-interface Options {
+interface ValidationOptions {
   /**
    * Selects which keys of the YAML mapping to validate, and the others are ignored. By default all keys are validated.
    */
@@ -28,7 +28,12 @@ interface Options {
  * Validates a YAML mapping against a zod schema, and returns the parsed settings. If it is invalid, records each
  * mistake in `source` (the file being read) and returns null.
  */
-export function validate<T>(schema: z.ZodMiniType<T>, map: Node, source: Source, options: Options = {}): T | null {
+export function validate<T>(
+  schema: z.ZodMiniType<T>,
+  map: Node,
+  source: Source,
+  options: ValidationOptions = {},
+): T | null {
   const { only = () => true, advise } = options;
   respell(map, schema);
   const entries = entriesOf(map).filter(({ key }) => only(key.source));
@@ -49,11 +54,11 @@ export function validate<T>(schema: z.ZodMiniType<T>, map: Node, source: Source,
 }
 
 /** A YAML mapping that failed schema validation, with the schema and the file that are needed to report the errors. */
-interface Failed {
+interface InvalidMapping {
   readonly schema: Schema;
   readonly map: Node;
   readonly source: Source;
-  readonly advise: Options['advise'];
+  readonly advise: ValidationOptions['advise'];
   /**
    * The first key of the invalid YAML mapping. A missing key has no position in the file, so its error can point here
    * instead.
@@ -61,7 +66,7 @@ interface Failed {
   readonly firstKey: Node | undefined;
 }
 
-function reportIssue(issue: Issue, { schema, map, source, advise, firstKey }: Failed): void {
+function reportIssue(issue: Issue, { schema, map, source, advise, firstKey }: InvalidMapping): void {
   const [node, key, missing] = follow(map, issue.path);
   if (issue.code === 'unrecognized_keys') {
     const allowed = allowedKeys(schema, issue.path);
@@ -75,41 +80,51 @@ function reportIssue(issue: Issue, { schema, map, source, advise, firstKey }: Fa
     // A missing key has no position, so the error points at the parent key or the first key. Underlining the whole
     // mapping would not help the user.
     source.report(key ?? firstKey ?? map, 'missing-key', `${quote(missing)} is missing`, {
-      outline: `add ${quote(missing)}`,
+      privateHint: `add ${quote(missing)}`,
     });
     return;
   }
 
-  const [code, message, advice = {}] = problemOf(issue, node);
-  const outline = outlineOf(issue, schema);
-  source.report(placeOf(node, key), code, key ? `${quote(key.source)}: ${message}` : message, { ...advice, outline });
+  const [code, message, advice = {}] = describeIssue(issue, node);
+  const privateHint = describeExpectedValue(issue, schema);
+  source.report(placeOf(node, key), code, key ? `${quote(key.source)}: ${message}` : message, {
+    ...advice,
+    privateHint,
+  });
 }
 
 /** Says what a field takes, from the schema alone. */
-function outlineOf(issue: Issue, schema: Schema): string | undefined {
+function describeExpectedValue(issue: Issue, schema: Schema): string | undefined {
   if (issue.code === 'invalid_value') return `write one of these: ${issue.values.map(String).join(', ')}`;
   const example = exampleAt(schema, issue.path) as Plain | undefined;
   if (example !== undefined) return `write a value such as \`${oneLineOf(example)}\``;
   const rule =
-    issue.code === 'invalid_type' ? `must be ${typeNames[issue.expected] ?? issue.expected}` : outOfRange(issue);
+    issue.code === 'invalid_type'
+      ? `must be ${typeNames[issue.expected] ?? issue.expected}`
+      : describeRangeLimit(issue);
   return rule && `it ${rule}`;
 }
 
 /** Reports an unknown key with a "did you mean" hint. The hint never suggests a key that the mapping already has. */
-export function reportUnknownKey(entry: Entry, map: Node, source: Source, { allowed, advise }: Known): void {
+export function reportUnknownKey(
+  entry: Entry,
+  map: Node,
+  source: Source,
+  { allowed, advise }: UnknownKeyOptions,
+): void {
   source.report(entry.key, 'unknown-key', `unknown key ${quote(entry.key.source)}`, () => {
-    const own = advise?.(entry, map);
-    if (own?.hint !== undefined) return { allowed, ...own };
+    const customHint = advise?.(entry, map);
+    if (customHint?.hint !== undefined) return { allowed, ...customHint };
     const unused = allowed.filter(key => !entryOf(map, key));
     const hint = adviceForKey(entry, map, allowed) ?? didYouMean(synonymOf(entry.key.source, unused));
-    const other = hint === undefined && own === undefined ? adviceForOtherKey(entry) : undefined;
+    const other = hint === undefined && customHint === undefined ? adviceForOtherKey(entry) : undefined;
     return { allowed, ...(other ?? general(hint ?? didYouMean(meantBy(entry.key.source, unused)))) };
   });
 }
 
-interface Known {
+interface UnknownKeyOptions {
   readonly allowed: readonly string[];
-  readonly advise?: Options['advise'];
+  readonly advise?: ValidationOptions['advise'];
 }
 
 export function didYouMean(word: string | undefined): string | undefined {
@@ -132,13 +147,14 @@ type ValueProblem = [DiagnosticCode, message: string, Advice?];
  * Turns a zod validation issue into an error code and a message for the user. It uses the schema's custom message if
  * there is one, because zod/mini itself only says `Invalid input`.
  */
-function problemOf(issue: Issue, node: Node): ValueProblem {
-  const own = issue.message === 'Invalid input' ? undefined : issue.message;
-  if (issue.code === 'invalid_type') return wrongType(issue, node, own);
+function describeIssue(issue: Issue, node: Node): ValueProblem {
+  const customMessage = issue.message === 'Invalid input' ? undefined : issue.message;
+  if (issue.code === 'invalid_type') return describeWrongType(issue, node, customMessage);
 
   const text = textOf(node);
-  const message = own ?? outOfRange(issue) ?? `${text === '' ? nameOf(node) : quote(text)} is not allowed here`;
-  if (issue.code === 'invalid_value') return wrongWord(issue.values.map(String), node, message);
+  const message =
+    customMessage ?? describeRangeLimit(issue) ?? `${text === '' ? nameOf(node) : quote(text)} is not allowed here`;
+  if (issue.code === 'invalid_value') return describeWrongEnumValue(issue.values.map(String), node, message);
   return ['bad-value', message];
 }
 
@@ -146,7 +162,7 @@ function problemOf(issue: Issue, node: Node): ValueProblem {
  * Builds the error for a value that is not in an enumeration. It adds the list of allowed words, unless `message`
  * already names them all.
  */
-function wrongWord(allowed: readonly string[], node: Node, message: string): ValueProblem {
+function describeWrongEnumValue(allowed: readonly string[], node: Node, message: string): ValueProblem {
   const text = textOf(node);
   const meant = isScalar(node) ? nearest(text, allowed) : undefined;
   const hint = meant === text ? `write \`${meant}\`, without quotes` : didYouMean(meant);
@@ -154,13 +170,17 @@ function wrongWord(allowed: readonly string[], node: Node, message: string): Val
   return ['bad-value', message, namesAll ? { hint } : { allowed, hint }];
 }
 
-function wrongType(issue: Extract<Issue, { code: 'invalid_type' }>, node: Node, own: string | undefined): ValueProblem {
+function describeWrongType(
+  issue: Extract<Issue, { code: 'invalid_type' }>,
+  node: Node,
+  customMessage: string | undefined,
+): ValueProblem {
   const several = isSeq(node) ? adviceForSeveral(issue) : undefined;
-  if (own !== undefined) return ['bad-value', own, { hint: several }];
+  if (customMessage !== undefined) return ['bad-value', customMessage, { hint: several }];
 
   const text = textOf(node);
   const found = isScalar(node) && typeof node.value === 'number' ? quote(text) : nameOf(node);
-  const hint = text === '' ? several : rewriting(issue.expected, text);
+  const hint = text === '' ? several : hintForWrongType(issue.expected, text);
   return ['wrong-type', `must be ${typeNames[issue.expected] ?? issue.expected}, not ${found}`, { hint }];
 }
 
@@ -168,23 +188,23 @@ function wrongType(issue: Extract<Issue, { code: 'invalid_type' }>, node: Node, 
  * Returns a hint for a value of the wrong type in muster.yaml: add quotes if a string is expected, or brackets if a
  * list is.
  */
-function rewriting(expected: string, text: string): string | undefined {
+function hintForWrongType(expected: string, text: string): string | undefined {
   const word = printable(text.slice(0, 40));
   if (expected === 'string') return `put quotes around it: \`"${word}"\``;
   return expected === 'array' ? `write \`[${word.split(/[ ,]+/).join(', ')}]\`` : undefined;
 }
 
-function outOfRange(issue: Issue): string | undefined {
+function describeRangeLimit(issue: Issue): string | undefined {
   // For a huge number, zod reports JavaScript's safe integer limit and not the field's own limit. That would mislead
   // the user, so the message only asks for a smaller or larger number.
   if (issue.code === 'too_big' && issue.maximum === Number.MAX_SAFE_INTEGER) return 'must be a smaller number';
   if (issue.code === 'too_small' && issue.minimum === Number.MIN_SAFE_INTEGER) return 'must be a larger number';
-  if (issue.code === 'too_small') return `must ${amount(issue.origin, 'at least', String(issue.minimum))}`;
-  if (issue.code === 'too_big') return `must ${amount(issue.origin, 'at most', String(issue.maximum))}`;
+  if (issue.code === 'too_small') return `must ${describeLimit(issue.origin, 'at least', String(issue.minimum))}`;
+  if (issue.code === 'too_big') return `must ${describeLimit(issue.origin, 'at most', String(issue.maximum))}`;
   return undefined;
 }
 
-function amount(origin: string, limit: string, count: string): string {
+function describeLimit(origin: string, limit: string, count: string): string {
   if (origin === 'array') return `have ${limit} ${count} ${count === '1' ? 'item' : 'items'}`;
   if (origin === 'string')
     return count === '1' && limit === 'at least' ? 'not be empty' : `have ${limit} ${count} characters`;

@@ -6,7 +6,7 @@ import { reportMixedForms } from './mixed-forms.ts';
 import { span, tokensOf, type Source, type SourceSpan } from './source-text.ts';
 
 /** muster reports at most this many unclosed brackets, because each costs a pass through the text. */
-const mostUnclosed = 10;
+const maxUnclosedBrackets = 10;
 export const tooDeep: Problem = ['too-deep', 'this is nested too deeply'];
 
 /** Reports the syntax errors of a document. Returns true if it has none. */
@@ -15,7 +15,7 @@ export function checkSyntax({ errors, warnings, directives }: Document.Parsed, s
   const found = [...errors, ...warnings];
   const exhausted = found.find(({ code }) => code === 'RESOURCE_EXHAUSTION');
   if (exhausted) {
-    source.report(spanOf(exhausted, text), ...tooDeep);
+    source.report(getErrorSpan(exhausted, text), ...tooDeep);
     return false;
   }
 
@@ -27,7 +27,7 @@ export function checkSyntax({ errors, warnings, directives }: Document.Parsed, s
   const openQuote = found.find(({ message }) => message.startsWith('Missing closing'));
   if (openQuote) reportOpenQuote(openQuote, source);
 
-  const templates = templatesIn(text);
+  const templates = findTemplates(text);
   for (const template of templates) {
     const hint = 'write the value itself; braces that belong to a value need quotes around it';
     reportSyntax(source, template, 'muster does not fill in templates and variables', hint);
@@ -35,10 +35,10 @@ export function checkSyntax({ errors, warnings, directives }: Document.Parsed, s
 
   // Hide the errors after the first unclosed quote, `{{ x }}` placeholder or unexpected token, because the parser
   // misreads everything from there on.
-  const [unexpected = Infinity] = startsOf(found, 'UNEXPECTED_TOKEN');
-  const misread = Math.min(openQuote?.pos[0] ?? Infinity, templates[0]?.range[0] ?? Infinity, unexpected);
-  const shown = found.filter(each => each !== openQuote && each.pos[0] <= misread);
-  const others = shown.filter(each => !isUnclosed(each));
+  const [unexpected = Infinity] = findErrorOffsets(found, 'UNEXPECTED_TOKEN');
+  const misreadFrom = Math.min(openQuote?.pos[0] ?? Infinity, templates[0]?.range[0] ?? Infinity, unexpected);
+  const shown = found.filter(error => error !== openQuote && error.pos[0] <= misreadFrom);
+  const others = shown.filter(error => !isUnclosed(error));
   reportUnclosed(shown.filter(isUnclosed), source);
   reportErrors(others, found, source);
 
@@ -46,12 +46,12 @@ export function checkSyntax({ errors, warnings, directives }: Document.Parsed, s
 }
 
 function reportSyntax(source: Source, at: SourceSpan, message: string, hint: string): void {
-  source.report(at, 'yaml-syntax', message, { hint, isGeneral: true });
+  source.report(at, 'yaml-syntax', message, { hint, isGeneric: true });
 }
 
 /** Returns the offsets at which the errors with this code begin. */
-function startsOf(errors: readonly YAMLError[], code: ErrorCode): ReadonlySet<number> {
-  return new Set(errors.filter(each => each.code === code).map(({ pos }) => pos[0]));
+function findErrorOffsets(errors: readonly YAMLError[], code: ErrorCode): ReadonlySet<number> {
+  return new Set(errors.filter(error => error.code === code).map(({ pos }) => pos[0]));
 }
 
 /**
@@ -72,45 +72,45 @@ function reportOpenQuote({ pos }: YAMLError, source: Source): void {
 function reportErrors(shown: readonly YAMLError[], all: readonly YAMLError[], source: Source): void {
   // A key that is indented too far is parsed as a continuation of the value above. The parser then gives both
   // MULTILINE_IMPLICIT_KEY and BLOCK_AS_IMPLICIT_KEY at one position, which muster reports as one indentation error.
-  const multiline = startsOf(all, 'MULTILINE_IMPLICIT_KEY');
-  const block = startsOf(all, 'BLOCK_AS_IMPLICIT_KEY');
+  const multiline = findErrorOffsets(all, 'MULTILINE_IMPLICIT_KEY');
+  const block = findErrorOffsets(all, 'BLOCK_AS_IMPLICIT_KEY');
 
   for (const error of shown) {
-    const at = spanOf(error, source.text);
+    const at = getErrorSpan(error, source.text);
     const isIndented = multiline.has(error.pos[0]) && block.has(error.pos[0]);
     if (isIndented && error.code === 'MULTILINE_IMPLICIT_KEY') continue;
     if (isIndented && error.code === 'BLOCK_AS_IMPLICIT_KEY') {
       const hint = 'start keys of the same level in the same column';
       reportSyntax(source, at, 'the next line is indented further, so it is read as part of this value', hint);
-    } else source.report(at, ...problemOf(error, source.text));
+    } else source.report(at, ...describeSyntaxError(error, source.text));
   }
 }
 
-function spanOf({ pos: [start, end] }: YAMLError, text: string): SourceSpan {
+function getErrorSpan({ pos: [start, end] }: YAMLError, text: string): SourceSpan {
   const indent = /^ +(?=\S)/.exec(text.slice(start, start + 1000))?.[0].length ?? 0;
   return span(start + indent, end);
 }
 
-function problemOf({ code, message, pos: [start] }: YAMLError, text: string): Problem {
+function describeSyntaxError({ code, message, pos: [start] }: YAMLError, text: string): Problem {
   if (/\[[\da-f.]*:[\da-f:.]+(%[\w.-]+)?\]:?$/i.test(text.slice(Math.max(0, start - 80), start))) {
     const hint = 'put quotes around the address and its port, such as `"[fd00::1]:3260"`';
-    return ['yaml-syntax', 'YAML reads the brackets of this IPv6 address as a list', { hint, isGeneral: true }];
+    return ['yaml-syntax', 'YAML reads the brackets of this IPv6 address as a list', { hint, isGeneric: true }];
   }
   const colon = adviceForColon(/^[\w-]+:\S+/.exec(text.slice(start, start + 200))?.[0] ?? '');
   if (colon) return ['yaml-syntax', 'YAML reads this key and its value as one word', colon];
   if (message.startsWith('Missing ,')) {
     const hint = 'separate the entries by commas, or put quotes around a value with brackets or quotes in it';
-    return ['yaml-syntax', 'a `,` is missing before this', { hint, isGeneral: true }];
+    return ['yaml-syntax', 'a `,` is missing before this', { hint, isGeneric: true }];
   }
-  const sentence = sentences[code] ?? message.slice(0, 1).toLowerCase() + message.slice(1, 200);
+  const sentence = messagesByCode[code] ?? message.slice(0, 1).toLowerCase() + message.slice(1, 200);
   return [
     code === 'MULTIPLE_DOCS' ? 'several-documents' : 'yaml-syntax',
     sentence,
-    { hint: hints[code], isGeneral: true },
+    { hint: hintsByCode[code], isGeneric: true },
   ];
 }
 
-const sentences: Readonly<Partial<Record<ErrorCode, string>>> = {
+const messagesByCode: Readonly<Partial<Record<ErrorCode, string>>> = {
   MULTIPLE_DOCS: 'a second document starts here',
   TAB_AS_INDENT: 'a tab cannot indent YAML',
   BLOCK_AS_IMPLICIT_KEY: 'a second `key: value` starts on the same line',
@@ -120,7 +120,7 @@ const sentences: Readonly<Partial<Record<ErrorCode, string>>> = {
   UNEXPECTED_TOKEN: 'this does not fit what comes before it',
 };
 
-const hints: Readonly<Partial<Record<ErrorCode, string>>> = {
+const hintsByCode: Readonly<Partial<Record<ErrorCode, string>>> = {
   MULTIPLE_DOCS: 'keep one document: remove this line `---`, and give each key only once',
   TAB_AS_INDENT: 'use spaces',
   BLOCK_AS_IMPLICIT_KEY: 'put quotes around a value that contains `: `, or start a new line',
@@ -131,20 +131,20 @@ const hints: Readonly<Partial<Record<ErrorCode, string>>> = {
 };
 
 /** Finds `{{ x }}` and `${X}` outside of quotes, which YAML would read as nested mappings. */
-function templatesIn(text: string): SourceSpan[] {
+function findTemplates(text: string): SourceSpan[] {
   if (!/[{$]\{/.test(text)) return [];
 
   const found: SourceSpan[] = [];
-  let behind = 0;
+  let templateEnd = 0;
   for (const { token, at } of tokensOf(text)) {
     const before = text.charAt(at - 1);
-    if (token !== '{' || at <= behind || (before !== '{' && before !== '$')) continue;
+    if (token !== '{' || at <= templateEnd || (before !== '{' && before !== '$')) continue;
 
     const close = before === '{' ? '}}' : '}';
     const [line = ''] = text.slice(at, at + 1000).split(/[\r\n]/, 1);
     const length = line.indexOf(close);
-    behind = at + (length < 0 ? 1 : length + close.length);
-    found.push(span(at - 1, behind));
+    templateEnd = at + (length < 0 ? 1 : length + close.length);
+    found.push(span(at - 1, templateEnd));
   }
   return found;
 }
@@ -159,7 +159,7 @@ function isUnclosed({ message }: YAMLError): boolean {
  */
 function reportUnclosed(errors: readonly YAMLError[], source: Source): void {
   const reported = new Set<number>();
-  for (const { message, pos } of errors.slice(0, mostUnclosed)) {
+  for (const { message, pos } of errors.slice(0, maxUnclosedBrackets)) {
     const [opening, closing] = message.startsWith('Flow map') ? ['{', '}'] : ['[', ']'];
     const open: number[] = [];
     for (const { token, at } of tokensOf(source.text)) {
@@ -171,7 +171,7 @@ function reportUnclosed(errors: readonly YAMLError[], source: Source): void {
     const start = open.at(-1) ?? pos[0];
     const hint = `put \`${closing}\` after its last entry`;
     if (!reported.has(start))
-      source.report(span(start), 'yaml-syntax', `this \`${opening}\` is not closed`, { hint, isGeneral: true });
+      source.report(span(start), 'yaml-syntax', `this \`${opening}\` is not closed`, { hint, isGeneric: true });
     reported.add(start);
   }
 }

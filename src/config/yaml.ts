@@ -27,31 +27,31 @@ export interface MapNode extends YAMLMap<Key, Node> {
  * The most YAML tokens that a file may have, to bound the parser's memory. It is twice what 5,000 prerequisites of ten
  * words take.
  */
-const mostTokens = 250_000;
+const maxTokens = 250_000;
 /**
  * The most `[` and `{` that may be open at once. It is far more than a real muster.yaml needs, and far less than the
  * YAML parser can handle.
  */
-const mostOpen = 500;
-const deepest = 24;
+const maxOpenBrackets = 500;
+const maxDepth = 24;
 /**
  * The most YAML nodes that a file may have, counting an alias's content each time it is used. A thousand prerequisites
  * with every field set need a fifth of it.
  */
-const mostNodes = 100_000;
+const maxNodes = 100_000;
 
 /**
  * Returns the root node, or `empty` if the file has only comments. Returns null after syntax errors, because the
  * content cannot be checked then. Its time and memory are bounded, and it never throws.
  */
 export function parseYaml(source: Source): Node | 'empty' | null {
-  const tokens = source.checkText() && countedTokens(source);
+  const tokens = source.validateText() && tokenizeWithinLimits(source);
   if (!tokens) return null;
 
   // Use the yaml package's Composer directly, because parseDocument() would tokenise the text a second time.
   // `uniqueKeys` is off because it takes quadratic time, so `normalise` finds duplicate keys instead.
   const composer = new Composer({ schema: 'core', resolveKnownTags: false, uniqueKeys: false, logLevel: 'error' });
-  const [document, next] = composer.compose(parsed(tokens), true, source.text.length) as Iterable<Document.Parsed>;
+  const [document, next] = composer.compose(parseTokens(tokens), true, source.text.length) as Iterable<Document.Parsed>;
   if (!document) throw new Error('the parser makes a document of any text');
   if (next) document.errors.push(new YAMLParseError([next.range[0], next.range[1]], 'MULTIPLE_DOCS', ''));
 
@@ -63,20 +63,20 @@ export function parseYaml(source: Source): Node | 'empty' | null {
  * Splits the text into YAML tokens, and refuses too many tokens or open brackets before parsing. The parser would need
  * 400 MB of memory for half a megabyte of brackets.
  */
-function countedTokens(source: Source): string[] | null {
+function tokenizeWithinLimits(source: Source): string[] | null {
   const tokens: string[] = [];
-  let open = 0;
+  let openBrackets = 0;
   for (const { token, at } of tokensOf(source.text)) {
-    if (tokens.push(token) > mostTokens)
-      return source.report(span(at), 'too-large', `the file has more than ${mostTokens} words and symbols`);
-    if (token === '{' || token === '[') open += 1;
-    if (token === '}' || token === ']') open -= 1;
-    if (open > mostOpen) return source.report(span(at), ...tooDeep);
+    if (tokens.push(token) > maxTokens)
+      return source.report(span(at), 'too-large', `the file has more than ${maxTokens} words and symbols`);
+    if (token === '{' || token === '[') openBrackets += 1;
+    if (token === '}' || token === ']') openBrackets -= 1;
+    if (openBrackets > maxOpenBrackets) return source.report(span(at), ...tooDeep);
   }
   return tokens;
 }
 
-function* parsed(tokens: readonly string[]): Generator<CST.Token> {
+function* parseTokens(tokens: readonly string[]): Generator<CST.Token> {
   const parser = new Parser();
   for (const token of tokens) yield* parser.next(token);
   yield* parser.end();
@@ -90,18 +90,18 @@ function* parsed(tokens: readonly string[]): Generator<CST.Token> {
 function normalise(contents: ParsedNode, source: Source): Node | null {
   const anchors = new Map<string, ParsedNode>();
   const sizes = new Map<ParsedNode, number>();
-  const state = { budget: mostNodes, stopped: false, incomplete: false };
+  const state = { budget: maxNodes, stopped: false, incomplete: false };
   const root = walk(contents, 0);
   return state.stopped || state.incomplete ? null : (root as Node);
 
   function walk(node: ParsedNode, depth: number): ParsedNode {
     if (state.stopped) return node;
-    if (depth > deepest) return stop(node, tooDeep);
-    if (--state.budget < 0) return stop(node, ['too-large', `the file has more than ${mostNodes} values`]);
+    if (depth > maxDepth) return stop(node, tooDeep);
+    if (--state.budget < 0) return stop(node, ['too-large', `the file has more than ${maxNodes} values`]);
 
     if (isAlias(node)) {
       const anchored = anchors.get(node.source);
-      if (anchored) state.budget -= sizeOf(anchored);
+      if (anchored) state.budget -= countNodes(anchored);
       else source.report(node, 'bad-alias', `there is no ${quote(`&${node.source}`)} before this`);
       state.incomplete ||= !anchored;
       return state.budget < 0 ? stop(node, ['too-large', 'aliases make the file far too large']) : (anchored ?? node);
@@ -118,7 +118,7 @@ function normalise(contents: ParsedNode, source: Source): Node | null {
     for (const pair of map.items) {
       if (state.stopped) break;
       const { key } = pair;
-      pair.value = walk(pair.value ?? nothingAt(key), depth + 1);
+      pair.value = walk(pair.value ?? createNullScalar(key), depth + 1);
       if (!isScalar(key)) {
         source.report(key, 'wrong-type', 'a key must be a plain word');
         continue;
@@ -139,10 +139,10 @@ function normalise(contents: ParsedNode, source: Source): Node | null {
    * Counts the values in a YAML subtree, including its root, so that aliases cannot expand a file beyond the size
    * limit.
    */
-  function sizeOf(node: ParsedNode | null): number {
+  function countNodes(node: ParsedNode | null): number {
     if (!isMap(node) && !isSeq(node)) return 1;
     const values = isMap(node) ? node.items.map(({ value }) => value) : node.items;
-    const size = sizes.get(node) ?? values.reduce((sum, value) => sum + sizeOf(value), 1);
+    const size = sizes.get(node) ?? values.reduce((sum, value) => sum + countNodes(value), 1);
     sizes.set(node, size);
     return size;
   }
@@ -154,7 +154,7 @@ function normalise(contents: ParsedNode, source: Source): Node | null {
   }
 }
 
-function nothingAt({ range }: ParsedNode): Scalar.Parsed {
+function createNullScalar({ range }: ParsedNode): Scalar.Parsed {
   return Object.assign(new Scalar(null), { range, source: '' }) as Scalar.Parsed;
 }
 

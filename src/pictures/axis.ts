@@ -4,7 +4,7 @@
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { lengthOf, type Stretch } from '../report/critical-chain.ts';
 
-export interface Tick {
+interface Tick {
   readonly at: Milliseconds;
   /**
    * The text at a tick of the time axis. After a compressed wait, the first label gives the elapsed time (`14min 2s`)
@@ -23,29 +23,29 @@ export interface Axis {
 }
 
 /** A break is a long wait that is drawn shorter than it was. Each break takes at least this share of the time axis. */
-const leastBreak = 0.18;
-const mostBreaks = 3;
+const minBreakShare = 0.18;
+const maxBreaks = 3;
 /**
  * The time axis compresses long waits only if the rest of the run lasts at least this long. Otherwise the space gained
  * would have nothing to show.
  */
-const leastToScale: Milliseconds = 1000;
+const minUncompressedMs: Milliseconds = 1000;
 
 /**
  * Limits how the time axis compresses long waits. Only waits before the time `until` may be compressed. `waits` lists
  * the waits before corosync's start, so that no compressed wait is drawn narrower than a shorter one.
  */
-type Shortening = Readonly<{ until: Milliseconds; waits: readonly Stretch[] }>;
+type CompressionLimits = Readonly<{ until: Milliseconds; waits: readonly Stretch[] }>;
 
 /** Builds an axis that ends at `until`. `changes` lists the times at which something began or ended. */
 export function axisOf(
   until: Milliseconds,
   changes: readonly Milliseconds[],
-  shortening: Shortening = { until, waits: [] },
+  compression: CompressionLimits = { until, waits: [] },
 ): Axis {
-  const breaks = breaksIn(until, changes, shortening.until);
+  const breaks = chooseBreaks(until, changes, compression.until);
   const toScale = until - total(breaks);
-  const breakWidth = widthOfBreaks(breaks, shortening.waits, toScale);
+  const breakWidth = computeBreakWidth(breaks, compression.waits, toScale);
   const share = 1 - breaks.length * breakWidth;
 
   const place = (at: Milliseconds) => {
@@ -58,10 +58,10 @@ export function axisOf(
     return Math.min(1, left + (share * (at - quiet)) / toScale);
   };
 
-  const step = stepFor(toScale / share);
+  const step = chooseTickInterval(toScale / share);
   const starts = [0, ...breaks.map(({ to }) => to)];
   const ends = [...breaks.map(({ from }) => from), until];
-  const ticks = starts.flatMap((from, index) => ticksBetween(from, ends[index] ?? until, step));
+  const ticks = starts.flatMap((from, index) => listTicks(from, ends[index] ?? until, step));
   return { until, ticks, breaks, place };
 }
 
@@ -69,30 +69,30 @@ export function axisOf(
  * Chooses the waits to draw short. If a few waits fill a run, a linear axis squeezes the decisive events into its last
  * hundredth. So waits without any change are shortened if together they fill more than three quarters of the run.
  */
-function breaksIn(until: Milliseconds, changes: Iterable<Milliseconds>, shortUntil: Milliseconds): Stretch[] {
+function chooseBreaks(until: Milliseconds, changes: Iterable<Milliseconds>, shortUntil: Milliseconds): Stretch[] {
   const moments = [...new Set([0, ...changes, until])].filter(at => at >= 0 && at <= until).sort((a, b) => a - b);
   const quiet = moments
     .map((from, index) => ({ from, to: moments[index + 1] ?? from }))
-    .filter(({ from, to }) => to <= shortUntil && to - from > until / (mostBreaks + 2))
-    .sort((one, other) => lengthOf(other) - lengthOf(one))
-    .slice(0, mostBreaks)
-    .sort((one, other) => one.from - other.from);
+    .filter(({ from, to }) => to <= shortUntil && to - from > until / (maxBreaks + 2))
+    .sort((a, b) => lengthOf(b) - lengthOf(a))
+    .slice(0, maxBreaks)
+    .sort((a, b) => a.from - b.from);
   const inAll = total(quiet);
-  return inAll > 0.75 * until && until - inAll >= leastToScale ? quiet : [];
+  return inAll > 0.75 * until && until - inAll >= minUncompressedMs ? quiet : [];
 }
 
 /**
  * Returns the fraction of the time axis that each compressed wait gets. That is at least the width of any uncompressed
  * wait before corosync's start, so that a longer wait never looks shorter.
  */
-function widthOfBreaks(breaks: readonly Stretch[], waits: readonly Stretch[], toScale: Milliseconds): number {
+function computeBreakWidth(breaks: readonly Stretch[], waits: readonly Stretch[], toScale: Milliseconds): number {
   const isShort = (wait: Stretch) => breaks.some(({ from, to }) => from < wait.to && wait.from < to);
   const longest = Math.max(0, ...waits.map(wait => (isShort(wait) ? 0 : wait.to - wait.from)));
-  return Math.max(leastBreak, longest / (toScale + breaks.length * longest));
+  return Math.max(minBreakShare, longest / (toScale + breaks.length * longest));
 }
 
-export function total(breaks: readonly Stretch[]): Milliseconds {
-  return breaks.reduce((sum, { from, to }) => sum + to - from, 0);
+export function total(intervals: readonly Stretch[]): Milliseconds {
+  return intervals.reduce((sum, { from, to }) => sum + to - from, 0);
 }
 
 const second = 1000;
@@ -107,14 +107,14 @@ const steps: readonly Milliseconds[] = [
   ...[1, 2, 3, 6, 12, 24].map(count => count * hour),
 ];
 
-const most = 8;
+const maxTickIntervals = 8;
 
 /** Returns a distance between ticks that puts at most nine ticks into `span`. */
-function stepFor(span: Milliseconds): Milliseconds {
-  return steps.find(each => span / each <= most) ?? Math.ceil(span / most / hour) * hour;
+function chooseTickInterval(span: Milliseconds): Milliseconds {
+  return steps.find(step => span / step <= maxTickIntervals) ?? Math.ceil(span / maxTickIntervals / hour) * hour;
 }
 
-function ticksBetween(from: Milliseconds, to: Milliseconds, step: Milliseconds): Tick[] {
+function listTicks(from: Milliseconds, to: Milliseconds, step: Milliseconds): Tick[] {
   return Array.from({ length: Math.floor((to - from) / step) + 1 }, (_, index) => ({
     at: from + index * step,
     label: index === 0 ? formatDuration(from) : `${from === 0 ? '' : '+'}${formatDuration(index * step)}`,

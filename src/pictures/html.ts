@@ -28,18 +28,18 @@ export function renderHtml(report: Report): string {
 <style>${svgStyle}${htmlStyle}</style>
 </head>
 <body>
-<header><h1><b class="${tone}"><span aria-hidden="true">${signs[tone]}</span> ${word}</b> <span>${sentence}</span></h1>
+<header><h1><b class="${tone}"><span aria-hidden="true">${statusIcons[tone]}</span> ${word}</b> <span>${sentence}</span></h1>
 <p class="begun">${begun}</p>
-<dl class="head">${lines.map(([what, words]) => markup`<dt>${what}</dt><dd>${isAdvice(what) ? stepList(words) : words}</dd>`)}</dl></header>
+<dl class="head">${lines.map(([what, caption]) => markup`<dt>${what}</dt><dd>${isAdvice(what) ? renderSteps(caption) : caption}</dd>`)}</dl></header>
 <main>
-${chart(timeline)}${chainTable(timeline)}${findings(report)}${diagnosis(report)}${tables(report)}</main>
+${renderChart(timeline)}${renderChainTable(timeline)}${renderFindings(report)}${renderDiagnosis(report)}${renderDataTables(report)}</main>
 <footer>muster ${report.version}, boot ${report.bootId}; <q>after</q> and <q>at</q> count from the start time above, <q>waited</q> from the first check</footer>
 </body>
 </html>
 `);
 }
 
-function stepList(advice: string): Markup {
+function renderSteps(advice: string): Markup {
   const items = stepsOf(advice).map(step => {
     const commands = step.commands.map(command => markup`<pre><code>${command}</code></pre>`);
     return markup`<li>${leadOf(step)}${commands}</li>`;
@@ -47,7 +47,7 @@ function stepList(advice: string): Markup {
   return markup`<ul class="steps">${items}</ul>`;
 }
 
-function section(id: string, title: string, ...content: readonly Markup[]): Markup {
+function renderSection(id: string, title: string, ...content: readonly Markup[]): Markup {
   return markup`<section aria-labelledby="${id}"><h2 id="${id}">${title}</h2>${content}</section>\n`;
 }
 
@@ -55,13 +55,13 @@ function section(id: string, title: string, ...content: readonly Markup[]): Mark
  * Builds the `<thead>` and `<tbody>` of a table in the HTML report. The column titles are `texts`, then `numbers` for
  * the numeric columns, then `last`.
  */
-function table(texts: string[], numbers: string[], last: string, rows: Markup[]): Markup {
+function renderTable(texts: string[], numbers: string[], last: string, rows: Markup[]): Markup {
   const ofText = (title: string) => markup`<th scope="col">${title}</th>`;
   const ofNumbers = numbers.map(title => markup`<th class="number" scope="col">${title}</th>`);
   return markup`<thead><tr>${texts.map(ofText)}${ofNumbers}${ofText(last)}</tr></thead><tbody>${rows}</tbody>`;
 }
 
-function tableRow(texts: Markup, numbers: readonly (string | number | Markup)[], last: string | Markup): Markup {
+function renderTableRow(texts: Markup, numbers: readonly (string | number | Markup)[], last: string | Markup): Markup {
   return markup`<tr>${texts}${numbers.map(cell => markup`<td class="number">${cell}</td>`)}<td>${last}</td></tr>\n`;
 }
 
@@ -69,47 +69,47 @@ function tableRow(texts: Markup, numbers: readonly (string | number | Markup)[],
  * The table "What muster waited for" shows at most this many rows. A network link that flaps for hours would produce
  * more than anybody reads.
  */
-const mostSegments = 200;
+const maxChainRows = 200;
 
-function chainTable({ chain, axis }: Timeline): Markup {
+function renderChainTable({ chain, axis }: Timeline): Markup {
   if (chain.length === 0) return nothing;
-  const rows = chain.slice(-mostSegments).map(({ from, to, name, words }) => {
+  const rows = chain.slice(-maxChainRows).map(({ from, to, name, caption }) => {
     const share = (100 * (to - from)) / axis.until;
     const percent = share < 1 ? '<1 %' : `${Math.round(share)} %`;
     const numbers = [formatDuration(from), markup`<b>${formatDuration(to - from)}</b>`, percent];
-    return tableRow(nothing, numbers, name === '' ? words : markup`<b>${name}</b>: ${words}`);
+    return renderTableRow(nothing, numbers, name === '' ? caption : markup`<b>${name}</b>: ${caption}`);
   });
 
   const more = chain.length > rows.length ? ` The last ${rows.length} of ${chain.length} parts.` : '';
   const content = markup`
 <p class="muted">The critical chain: at each moment, the one thing that muster waited for.${more}</p>
-<table class="pair">${table([], ['At', 'For', 'Share'], 'What', [markup`\n`, ...rows])}</table>`;
-  return section('chain', 'What muster waited for', content);
+<table class="pair">${renderTable([], ['At', 'For', 'Share'], 'What', [markup`\n`, ...rows])}</table>`;
+  return renderSection('chain', 'What muster waited for', content);
 }
 
-function findings(report: Report): Markup {
+function renderFindings(report: Report): Markup {
   const entries = report.findings.map(({ severity, code, message, remedy }) => {
     const term = markup`<b class="${severityTones[severity]}">${severity}</b> <code>${code}</code>`;
-    return markup`<dt>${term}</dt><dd>${message}${remedy && stepList(remedy)}</dd>`;
+    return markup`<dt>${term}</dt><dd>${message}${remedy && renderSteps(remedy)}</dd>`;
   });
-  return entries.length === 0 ? nothing : section('findings', 'Findings', markup`<dl>${entries}</dl>`);
+  return entries.length === 0 ? nothing : renderSection('findings', 'Findings', markup`<dl>${entries}</dl>`);
 }
 
-function diagnosis({ diagnosis: found }: Report): Markup {
+function renderDiagnosis({ diagnosis: found }: Report): Markup {
   if (!found) return nothing;
   const withLog = (what: Markup, log: readonly string[]) =>
-    log.length === 0 ? markup`<p>${what}</p>` : markup`<details><summary>${what}</summary>${quoted(log)}</details>`;
+    log.length === 0 ? markup`<p>${what}</p>` : markup`<details><summary>${what}</summary>${renderLog(log)}</details>`;
 
   const seen = found.cause ? markup`<p>${found.cause.why}</p><p>Seen: ${found.cause.seen}</p>` : nothing;
-  const units = found.units.map(each => withLog(markup`<b>${each.unit}</b> ${factOf(each)}`, each.log));
+  const units = found.units.map(evidence => withLog(markup`<b>${evidence.unit}</b> ${factOf(evidence)}`, evidence.log));
   const outputs = found.outputs.map(({ command, exitCode, problem, lines, cut }) => {
     const what = markup`<code>${command}</code>: ${problem || `exit code ${exitCode ?? 'none'}`}`;
     return withLog(what, cut > 0 ? [...lines, `(${cut} lines left out)`] : lines);
   });
-  return section('diagnosis', 'Diagnosis', seen, ...units, ...outputs);
+  return renderSection('diagnosis', 'Diagnosis', seen, ...units, ...outputs);
 }
 
-function quoted(log: readonly string[]): Markup {
+function renderLog(log: readonly string[]): Markup {
   return log.length === 0 ? nothing : markup`<pre>${log.map(line => markup`${line}\n`)}</pre>`;
 }
 
@@ -117,44 +117,44 @@ function quoted(log: readonly string[]): Markup {
  * Builds the tables of all prerequisites and services with their times. They also list the prerequisites that the
  * timeline chart has no room for.
  */
-function tables(report: Report): Markup {
+function renderDataTables(report: Report): Markup {
   const named = (name: string, state: string) => markup`<th scope="row">${name}</th><td>${state}</td>`;
-  const prerequisites = report.prerequisites.map(one => {
-    const first = named(one.name, [stateWord(one), ...marksOf(one)].join(', '));
-    return tableRow(
+  const prerequisites = report.prerequisites.map(prerequisite => {
+    const first = named(prerequisite.name, [stateWord(prerequisite), ...marksOf(prerequisite)].join(', '));
+    return renderTableRow(
       first,
-      [one.waitedMs, one.metMs].map(timeCell),
-      present(one.description, checkWords(one), one.detail).join(': '),
+      [prerequisite.waitedMs, prerequisite.metMs].map(timeCell),
+      present(prerequisite.description, checkWords(prerequisite), prerequisite.detail).join(': '),
     );
   });
 
   const services = report.services.map(({ unit, state, requestedMs, activeMs, readyMs, attempts, detail }) =>
-    tableRow(named(unit, state), [...[requestedMs, activeMs, readyMs].map(timeCell), attempts.length], detail),
+    renderTableRow(named(unit, state), [...[requestedMs, activeMs, readyMs].map(timeCell), attempts.length], detail),
   );
   return markup`<section class="data" aria-labelledby="data"><h2 id="data">As tables</h2>
-<details><summary>Prerequisites: ${prerequisites.length}</summary><div class="wide"><table>${table(['Name', 'State'], ['Waited', 'Met at'], 'Last seen', prerequisites)}</table></div></details>
-<details><summary>Services: ${services.length}</summary><div class="wide"><table>${table(['Unit', 'State'], ['Requested', 'Active', 'Ready', 'Attempts'], 'Detail', services)}</table></div></details></section>\n`;
+<details><summary>Prerequisites: ${prerequisites.length}</summary><div class="wide"><table>${renderTable(['Name', 'State'], ['Waited', 'Met at'], 'Last seen', prerequisites)}</table></div></details>
+<details><summary>Services: ${services.length}</summary><div class="wide"><table>${renderTable(['Unit', 'State'], ['Requested', 'Active', 'Ready', 'Attempts'], 'Detail', services)}</table></div></details></section>\n`;
 }
 
-const signs: Readonly<Record<Tone, string>> = { good: '✓', bad: '✕', doubtful: '!', none: '–' };
+const statusIcons: Readonly<Record<Tone, string>> = { good: '✓', bad: '✕', doubtful: '!', none: '–' };
 
 /**
  * Draws the timeline chart for wide and for narrow screens, and CSS shows one of the two. A list below repeats the
  * chart's rows as `<details>` elements, for keyboard users and screen readers.
  */
-function chart(timeline: Timeline): Markup {
-  const { words, hidden } = timeline.prerequisites;
+function renderChart(timeline: Timeline): Markup {
+  const { caption, hidden } = timeline.prerequisites;
   const names = hidden.map(({ name }) => name);
-  const folded = markup`<details><summary class="row"><span class="muted">${words}</span></summary><div class="facts"><p>${joinNames(names, 400)}</p></div></details>`;
+  const folded = markup`<details><summary class="row"><span class="muted">${caption}</span></summary><div class="facts"><p>${joinNames(names, 400)}</p></div></details>`;
   const content = markup`
 <svg class="patterns" width="0" height="0" aria-hidden="true">${patterns}</svg>
 ${inlineSvg(timeline, 'beside')}${inlineSvg(timeline, 'above')}
-<div class="rows">${timeline.lanes.map(row)}${hidden.length > 0 ? folded : nothing}</div>\n`;
-  return section('timeline', 'Timeline', content);
+<div class="rows">${timeline.lanes.map(renderLaneDetails)}${hidden.length > 0 ? folded : nothing}</div>\n`;
+  return renderSection('timeline', 'Timeline', content);
 }
 
-function row({ name, note, tone, facts, log, critical }: Lane, index: number): Markup {
+function renderLaneDetails({ name, note, tone, facts, log, critical }: Lane, index: number): Markup {
   const all = present(...facts, critical.length > 0 && `muster waited ${formatDuration(total(critical))} for it`);
-  return markup`<details><summary class="row"><span class="sign ${tone}" aria-hidden="true">${signs[tone]}</span><span><b>${name}</b> <small>${note}</small></span> <span class="short">${all.slice(0, 2).join('; ')}</span></summary>
-<div class="facts" id="row${index}">${all.map(fact => markup`<p>${fact}</p>`)}${quoted(log)}</div></details>\n`;
+  return markup`<details><summary class="row"><span class="sign ${tone}" aria-hidden="true">${statusIcons[tone]}</span><span><b>${name}</b> <small>${note}</small></span> <span class="short">${all.slice(0, 2).join('; ')}</span></summary>
+<div class="facts" id="row${index}">${all.map(fact => markup`<p>${fact}</p>`)}${renderLog(log)}</div></details>\n`;
 }

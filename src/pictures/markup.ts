@@ -17,13 +17,13 @@ export class Markup {
 
 type Part = string | number | Markup | readonly Markup[];
 
-export function markup(fixed: TemplateStringsArray, ...parts: readonly Part[]): Markup {
-  return new Markup(fixed.map((text, index) => text + write(parts[index] ?? '')).join(''));
+export function markup(template: TemplateStringsArray, ...parts: readonly Part[]): Markup {
+  return new Markup(template.map((text, index) => text + formatPart(parts[index] ?? '')).join(''));
 }
 
 export const nothing = new Markup('');
 
-function write(part: Part): string {
+function formatPart(part: Part): string {
   if (typeof part === 'number') return String(Math.round(part * 100) / 100);
   if (typeof part === 'string') return escape(part);
   return part instanceof Markup ? part.toString() : part.map(String).join('');

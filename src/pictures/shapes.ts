@@ -7,26 +7,26 @@ import { cut, widthOf } from '../report/text/wrap.ts';
 import { markup, type Markup } from './markup.ts';
 
 /** Returns an upper estimate of a label's width, in DejaVu Sans of 11 pixels. */
-export function labelWidth(words: string): number {
-  return widthOf(words) * 11 * 0.63;
+export function labelWidth(label: string): number {
+  return widthOf(label) * 11 * 0.63;
 }
 
-export function fit(words: string, room: number): string {
-  return cut(words, room, { utf8: true });
+export function fit(label: string, columns: number): string {
+  return cut(label, columns, { utf8: true });
 }
 
-export function text(x: number, y: number, look: string, words: string): Markup {
-  return markup`<text${look && markup` class="${look}"`} x="${x}" y="${y}">${words}</text>`;
+export function text(x: number, y: number, cssClass: string, label: string): Markup {
+  return markup`<text${cssClass && markup` class="${cssClass}"`} x="${x}" y="${y}">${label}</text>`;
 }
 
 export function rect(
-  look: string,
+  cssClass: string,
   [x, width]: [number, number],
   [y, height]: [number, number],
   title?: string,
 ): Markup {
   const end = title === undefined ? markup`/>` : markup`><title>${title}</title></rect>`;
-  return markup`<rect class="${look}" x="${x}" y="${y}" width="${width}" height="${height}"${end}`;
+  return markup`<rect class="${cssClass}" x="${x}" y="${y}" width="${width}" height="${height}"${end}`;
 }
 
 export function group(parts: readonly Markup[]): Markup {

@@ -44,13 +44,25 @@ export const svgStyle = new Markup(`
 text { font-family: system-ui, "Segoe UI", "DejaVu Sans", sans-serif; font-size: 12px }
 .word { font-size: 24px; font-weight: 700 } .strong { font-weight: 700; font-size: 13px } .small { font-size: 11px }
 .end { text-anchor: end } .middle { text-anchor: middle }
-${rules(light)}
+${formatColourRules(light)}
 @media screen and (prefers-color-scheme: dark) {
-${rules(dark)}
+${formatColourRules(dark)}
 }
 `);
 
-function rules({ paper, band, ink, muted, line, wait, start, bad, doubtful, grey, onBar }: Palette): string {
+function formatColourRules({
+  paper,
+  band,
+  ink,
+  muted,
+  line,
+  wait,
+  start,
+  bad,
+  doubtful,
+  grey,
+  onBar,
+}: Palette): string {
   return `text { fill: ${ink} } .muted { fill: ${muted} }
 .paper { fill: ${paper} } .band { fill: ${band} } .grid { stroke: ${line}; stroke-width: 1 }
 .good { fill: ${start} } .bad { fill: ${bad} } .doubtful { fill: ${doubtful} } .none { fill: ${muted} }
@@ -71,8 +83,8 @@ function rules({ paper, band, ink, muted, line, wait, start, bad, doubtful, grey
 
 /** The style sheet of the HTML page around the picture. */
 export const htmlStyle = new Markup(`
-:root { color-scheme: light dark; ${variables(light)} }
-@media screen and (prefers-color-scheme: dark) { :root { ${variables(dark)} } }
+:root { color-scheme: light dark; ${formatCssVariables(light)} }
+@media screen and (prefers-color-scheme: dark) { :root { ${formatCssVariables(dark)} } }
 * { box-sizing: border-box }
 body { margin: 0 auto; max-width: 76rem; padding: 1.25rem 1.25rem 3rem; background: var(--paper); color: var(--ink); font: 15px/1.45 system-ui, "Segoe UI", "DejaVu Sans", sans-serif; overflow-wrap: anywhere }
 h1 { display: flex; flex-wrap: wrap; align-items: baseline; gap: .2rem .9rem; font-size: 1.05rem; margin: 0 }
@@ -95,7 +107,7 @@ section > details > summary { cursor: pointer; padding: .3rem 0 } footer { margi
 @media print { body { max-width: none; padding: 0; font-size: 11px; -webkit-print-color-adjust: exact; print-color-adjust: exact } .row, .facts, tr { break-inside: avoid } details::details-content { content-visibility: visible; display: block } .data { display: none } }
 `);
 
-function variables({ onBar, ...colours }: Palette): string {
+function formatCssVariables({ onBar, ...colours }: Palette): string {
   return Object.entries({ ...colours, on: onBar })
     .map(([name, colour]) => `--${name}: ${colour}`)
     .join('; ');

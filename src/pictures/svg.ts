@@ -17,14 +17,16 @@ export function renderSvg(report: Report): string {
   const timeline = timelineOf(report);
   const { heading } = timeline;
   const { width } = wide;
-  const plot = plotOf(timeline, wide);
+  const plot = createPlot(timeline, wide);
   const parts = [drawHead(plot), drawChart(plot), drawChain(plot), drawLegend(plot)];
   const height = plot.y + 12;
 
   const description = [
     heading.begun,
-    ...heading.lines.map(([what, words]) => `${what}: ${words}`),
-    ...timeline.chain.slice(-mostListed).map(each => `${phaseName(each)}, ${formatDuration(each.to - each.from)}`),
+    ...heading.lines.map(([what, caption]) => `${what}: ${caption}`),
+    ...timeline.chain
+      .slice(-maxListed)
+      .map(segment => `${phaseName(segment)}, ${formatDuration(segment.to - segment.from)}`),
   ].join('. ');
   return String(markup`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-labelledby="title description">
 <title id="title">${heading.word} ${heading.sentence}</title>
@@ -38,7 +40,7 @@ ${parts}</svg>
 
 /** Draws the chart and its legend for an HTML page, with the names beside the bars or above them. */
 export function inlineSvg(timeline: Timeline, names: 'beside' | 'above'): Markup {
-  const plot = plotOf(timeline, names === 'beside' ? wide : narrow);
+  const plot = createPlot(timeline, names === 'beside' ? wide : narrow);
   const parts = [drawChart(plot, { linked: true }), drawLegend(plot)];
   const box = `${left - 1} 0 ${plot.right - left + 2} ${plot.y}`;
   return markup`<svg class="picture ${names}" viewBox="${box}" aria-hidden="true">${parts}</svg>`;
@@ -48,7 +50,7 @@ export function inlineSvg(timeline: Timeline, names: 'beside' | 'above'): Markup
  * The SVG lists at most this many of the things that the run waited for. It keeps the last ones, because they are
  * nearest to the outcome.
  */
-const mostListed = 12;
+const maxListed = 12;
 const columns = 122;
 const nameColumns = 26;
 const noteColumns = 33;
@@ -71,14 +73,14 @@ interface Plot extends Timeline, Readonly<typeof wide> {
   y: number;
 }
 
-function plotOf(timeline: Timeline, frame: typeof wide): Plot {
+function createPlot(timeline: Timeline, frame: typeof wide): Plot {
   const right = frame.width - left;
   const scale = (at: Milliseconds) => frame.trackLeft + (right - frame.trackLeft) * timeline.axis.place(at);
   return { ...timeline, ...frame, right, scale, y: 0 };
 }
 
 /** Returns the position and width of a bar. A bar has a minimum width, so that an instant is still visible. */
-function extentOf({ scale, right }: Plot, { from, to }: Stretch): [x: number, width: number] {
+function getBarExtent({ scale, right }: Plot, { from, to }: Stretch): [x: number, width: number] {
   const width = Math.max(1.5, scale(to) - scale(from));
   return [Math.min(scale(from), right - width), width];
 }
@@ -87,13 +89,13 @@ function drawHead(plot: Plot): Markup {
   const { word, tone, sentence, begun, lines } = plot.heading;
   const beside = left + 40 + word.length * 20;
   const boldCharacter = 13 * 0.75;
-  const sentences = fewLines(sentence, Math.floor((plot.right - beside) / boldCharacter));
+  const sentences = wrapToThreeLines(sentence, Math.floor((plot.right - beside) / boldCharacter));
 
   let y = 47 + 17 * sentences.length;
   const below = [text(beside, y - 16, 'small muted', begun)];
-  for (const [what, words] of lines) {
+  for (const [what, caption] of lines) {
     below.push(text(left, y + 14, 'strong', what));
-    const shown = isAdvice(what) ? adviceLines(words, columns - 12) : fewLines(words, columns - 12);
+    const shown = isAdvice(what) ? wrapAdvice(caption, columns - 12) : wrapToThreeLines(caption, columns - 12);
     for (const line of shown)
       below.push(text(left + 74 + 6 * line.search(/\S|$/), (y += 18) - 4, '', line.trimStart()));
   }
@@ -105,28 +107,28 @@ ${below}</g>\n`;
 }
 
 /** Wraps a text into at most three lines, none of them wider than `room`. */
-function fewLines(words: string, room: number): string[] {
-  const broken = wrap('', words, room).map(line => fit(line, room));
+function wrapToThreeLines(caption: string, room: number): string[] {
+  const broken = wrap('', caption, room).map(line => fit(line, room));
   return broken.length > 3 ? [...broken.slice(0, 2), fit(`${broken[2] ?? ''} …`, room)] : broken;
 }
 
-function adviceLines(advice: string, room: number): string[] {
+function wrapAdvice(advice: string, room: number): string[] {
   const lines = wrapSteps('', advice, room).map(line => fit(line, room));
-  return lines.length > mostListed ? [...lines.slice(0, mostListed - 1), '… all steps: muster report'] : lines;
+  return lines.length > maxListed ? [...lines.slice(0, maxListed - 1), '… all steps: muster report'] : lines;
 }
 
 function drawChain(plot: Plot): Markup {
-  const worth = plot.chain.filter(segment => lengthOf(segment) >= plot.axis.until / 200);
+  const visible = plot.chain.filter(segment => lengthOf(segment) >= plot.axis.until / 200);
   plot.y += 26;
-  if (worth.length === 0) return nothing;
+  if (visible.length === 0) return nothing;
 
-  const more = worth.length > mostListed ? `, THE LAST ${mostListed} OF ${worth.length}` : '';
+  const more = visible.length > maxListed ? `, THE LAST ${maxListed} OF ${visible.length}` : '';
   const parts = [text(left, plot.y, 'small muted', `CRITICAL CHAIN: WHAT THE RUN WAITED FOR${more}`)];
   plot.y += 20;
-  for (const { from, to, name, words } of worth.slice(-mostListed)) {
+  for (const { from, to, name, caption } of visible.slice(-maxListed)) {
     parts.push(text(left + 150, plot.y, 'strong end', formatDuration(to - from)));
     parts.push(text(left + 20, plot.y, 'muted', formatDuration(from)));
-    parts.push(text(left + 166, plot.y, '', fit(present(name, words).join(': '), columns - 18)));
+    parts.push(text(left + 166, plot.y, '', fit(present(name, caption).join(': '), columns - 18)));
     plot.y += 17;
   }
   return group(parts);
@@ -157,13 +159,13 @@ function drawChart(plot: Plot, { linked = false } = {}): Markup {
 
   add(drawChainRow(plot));
   addLanes('PREREQUISITES', prerequisites.lanes);
-  if (prerequisites.words !== '') add(text(left + 20, plot.y + 14, 'small muted', prerequisites.words), 22);
+  if (prerequisites.caption !== '') add(text(left + 20, plot.y + 14, 'small muted', prerequisites.caption), 22);
   addLanes('SERVICES', services);
   addLanes('CLUSTER', cluster);
 
-  const momentLine = ({ at, look, words }: Mark<string>) =>
-    markup`<path class="${look}" d="M${plot.scale(at)} ${axis + 4}V${plot.y}"><title>${words}</title></path>`;
-  const lines = [plot.axis.breaks.map(one => drawBreak(plot, one, axis + 6)), plot.moments.map(momentLine)];
+  const momentLine = ({ at, style, caption }: Mark<string>) =>
+    markup`<path class="${style}" d="M${plot.scale(at)} ${axis + 4}V${plot.y}"><title>${caption}</title></path>`;
+  const lines = [plot.axis.breaks.map(gap => drawBreak(plot, gap, axis + 6)), plot.moments.map(momentLine)];
   // On narrow screens, the rows' names stand above their bars, where the chart's vertical lines pass. The rows are then
   // drawn last, so that no line crosses out a name.
   const layers = plot.barsDown > 0 ? [...lines, rows] : [rows, ...lines];
@@ -200,10 +202,10 @@ function drawBreak({ scale, y }: Plot, gap: Stretch, top: number): Markup {
   const teeth = Math.floor((y - top) / (2 * tooth));
   const edge = (sign: string) => `l${tooth / 2} ${sign}${tooth}l${-tooth / 2} ${sign}${tooth}`.repeat(teeth);
   const x = (scale(gap.from) + scale(gap.to) - width) / 2;
-  return markup`<path class="torn" d="M${x} ${top}${edge('')}h${width}${edge('-')}"><title>${breakWords([gap])}</title></path>`;
+  return markup`<path class="torn" d="M${x} ${top}${edge('')}h${width}${edge('-')}"><title>${describeBreaks([gap])}</title></path>`;
 }
 
-function breakWords(breaks: readonly Stretch[]): string {
+function describeBreaks(breaks: readonly Stretch[]): string {
   return `${formatDuration(total(breaks))} without any change, drawn short`;
 }
 
@@ -213,14 +215,14 @@ function breakWords(breaks: readonly Stretch[]): string {
  */
 function drawMomentLabels(plot: Plot): Markup[] {
   const until: number[] = [];
-  const labels = plot.moments.map(({ at, words, look }) => {
-    const shown = fit(words, 40);
+  const labels = plot.moments.map(({ at, caption, style }) => {
+    const shown = fit(caption, 40);
     const width = labelWidth(shown);
     const from = Math.min(Math.max(left, plot.scale(at) - width / 2), plot.right - width);
     const free = until.findIndex(end => end + 8 < from);
     const row = free === -1 ? until.length : free;
     until[row] = from + width;
-    return text(from, plot.y + 11 + row * 15, `small ${look === 'limit' ? 'bad' : ''}`, shown);
+    return text(from, plot.y + 11 + row * 15, `small ${style === 'limit' ? 'bad' : ''}`, shown);
   });
   plot.y += until.length * 15;
   return labels;
@@ -232,23 +234,23 @@ function drawMomentLabels(plot: Plot): Markup[] {
  */
 function drawLane(plot: Plot, { name, note, tone, facts, bars, marks, critical }: Lane): Markup {
   const top = plot.y + plot.barsDown;
-  const heightOf = ({ look }: Bar): [number, number] => (look === 'held' ? [top + 13, 4] : [top + 7, 16]);
-  const boxes = bars.map(bar => rect(bar.look, extentOf(plot, bar), heightOf(bar), bar.words));
-  const underlines = critical.map(part => rect('critical', extentOf(plot, part), [top + 26, 3]));
+  const heightOf = ({ style }: Bar): [number, number] => (style === 'held' ? [top + 13, 4] : [top + 7, 16]);
+  const boxes = bars.map(bar => rect(bar.style, getBarExtent(plot, bar), heightOf(bar), bar.caption));
+  const underlines = critical.map(part => rect('critical', getBarExtent(plot, part), [top + 26, 3]));
 
   // Only a row with a failure mark is highlighted. A service that muster stopped because a later one failed is not the
   // culprit.
-  const isFailure = tone === 'bad' && marks.some(({ look }) => look === 'failed');
+  const isFailure = tone === 'bad' && marks.some(({ style }) => style === 'failed');
   const highlight = isFailure ? rect('culprit', [left - 4, plot.right - left + 8], [plot.y, plot.rowHeight]) : nothing;
   const drawn = markup`${boxes}${underlines}${marks.map(mark => drawMark(mark, plot.scale(mark.at), top + 15))}`;
   return markup`<g><title>${[name, note, ...facts].join('; ')}</title>
 ${highlight}<path class="grid" d="M${left} ${plot.y}H${plot.right}"/>${sign(tone, left + 6, plot.y + 12)}
 ${drawName(plot, name, note)}
-${isFailure ? drawn : aside(plot, drawn)}</g>\n`;
+${isFailure ? drawn : dimIfRunFailed(plot, drawn)}</g>\n`;
 }
 
 /** Makes the given SVG elements pale if the run failed. Callers pass what went well, so that the failure stands out. */
-function aside({ heading }: Plot, parts: Markup): Markup {
+function dimIfRunFailed({ heading }: Plot, parts: Markup): Markup {
   return heading.tone === 'bad' ? markup`<g class="aside">${parts}</g>` : parts;
 }
 
@@ -267,17 +269,17 @@ function drawName({ y }: Plot, name: string, note: string): Markup[] {
 function drawChainRow(plot: Plot): Markup {
   const top = plot.y + plot.barsDown;
   const segments = plot.drawnChain.map(segment => {
-    const [x, width] = extentOf(plot, segment);
+    const [x, width] = getBarExtent(plot, segment);
     const label = daemonName(phaseName(segment));
-    const look = lookOf(segment.kind, segment.failed);
+    const style = lookOf(segment.kind, segment.failed);
     const isPale = plot.heading.tone === 'bad' && !segment.failed;
-    const isSolid = !isPale && ['start', 'stop', 'failed'].includes(look);
+    const isSolid = !isPale && ['start', 'stop', 'failed'].includes(style);
     const plate = isSolid ? nothing : rect('paper', [x + 5, labelWidth(label)], [top + 9, 14]);
 
-    const bar = rect(look, [x, width], [top + 6, 20]);
-    const parts = [segment.failed ? bar : aside(plot, bar)];
+    const bar = rect(style, [x, width], [top + 6, 20]);
+    const parts = [segment.failed ? bar : dimIfRunFailed(plot, bar)];
     if (width > labelWidth(label) + 10) parts.push(plate, text(x + 6, top + 20, isSolid ? 'small on' : 'small', label));
-    const title = `${phaseName(segment)}, ${formatDuration(lengthOf(segment))}: ${segment.words}`;
+    const title = `${phaseName(segment)}, ${formatDuration(lengthOf(segment))}: ${segment.caption}`;
     return markup`<g><title>${title}</title>${parts}</g>`;
   });
   return markup`<g>${drawName(plot, 'Critical chain', 'what muster waited for')}
@@ -288,32 +290,32 @@ ${segments}${rect('critical', [plot.trackLeft, plot.right - plot.trackLeft], [to
  * Draws the diamond for "ready" or the cross for "failed" at its exact time, even at the chart's edge. If it were moved
  * inwards, it would appear before the event that caused it.
  */
-function drawMark({ look, words }: Pick<Mark, 'look' | 'words'>, x: number, y: number): Markup {
-  const [tone, size, shape] = look === 'ready' ? ['good', 1, 'M0 -7L7 0L0 7L-7 0Z'] : ['bad', 1.4, shapes.bad];
-  return markup`<path class="mark ${tone}" transform="translate(${x} ${y}) scale(${size})" d="${shape}"><title>${words}</title></path>`;
+function drawMark({ style, caption }: Pick<Mark, 'style' | 'caption'>, x: number, y: number): Markup {
+  const [tone, size, shape] = style === 'ready' ? ['good', 1, 'M0 -7L7 0L0 7L-7 0Z'] : ['bad', 1.4, shapes.bad];
+  return markup`<path class="mark ${tone}" transform="translate(${x} ${y}) scale(${size})" d="${shape}"><title>${caption}</title></path>`;
 }
 
 /** Draws the legend, which explains the colours and signs that the rows use. */
 function drawLegend(plot: Plot): Markup {
-  const bars = new Set<string>(plot.lanes.flatMap(lane => lane.bars.map(({ look }) => look)));
-  const marks = new Set(plot.lanes.flatMap(lane => lane.marks.map(({ look }) => look)));
+  const bars = new Set<string>(plot.lanes.flatMap(lane => lane.bars.map(({ style }) => style)));
+  const marks = new Set(plot.lanes.flatMap(lane => lane.marks.map(({ style }) => style)));
 
   const parts: Markup[] = [];
   let [x, y] = [left, plot.y + 14];
-  const put = (words: string, draw: () => Markup) => {
-    const width = labelWidth(words) + 44;
+  const put = (caption: string, draw: () => Markup) => {
+    const width = labelWidth(caption) + 44;
     if (x > left && x + width > plot.right) [x, y] = [left, y + 20];
-    parts.push(draw(), text(x + 26, y + 10, 'small', words));
+    parts.push(draw(), text(x + 26, y + 10, 'small', caption));
     x += width;
   };
 
-  for (const [look, words] of Object.entries(lookWords))
-    if (bars.has(look)) put(words, () => rect(look, [x, 20], look === 'held' ? [y + 4, 4] : [y, 12]));
+  for (const [style, caption] of Object.entries(lookWords))
+    if (bars.has(style)) put(caption, () => rect(style, [x, 20], style === 'held' ? [y + 4, 4] : [y, 12]));
   if (plot.chain.length > 0) put('muster waited for this', () => rect('critical', [x, 20], [y + 4, 3]));
-  for (const look of ['ready', 'failed'] as const)
-    if (marks.has(look)) put(look, () => drawMark({ look, words: '' }, x + 10, y + 6));
+  for (const style of ['ready', 'failed'] as const)
+    if (marks.has(style)) put(style, () => drawMark({ style, caption: '' }, x + 10, y + 6));
   if (plot.axis.breaks.length > 0)
-    put(breakWords(plot.axis.breaks), () => markup`<path class="torn" d="M${x + 6} ${y}l3 6l-3 6h8l3 -6l-3 -6"/>`);
+    put(describeBreaks(plot.axis.breaks), () => markup`<path class="torn" d="M${x + 6} ${y}l3 6l-3 6h8l3 -6l-3 -6"/>`);
 
   plot.y = y + 14;
   return group(parts);

@@ -42,10 +42,10 @@ export interface Timeline {
    */
   readonly heading: Heading;
   /**
-   * The chart rows of the prerequisites. If there are too many, those in `hidden` are not drawn, and `words` sums them
+   * The chart rows of the prerequisites. If there are too many, those in `hidden` are not drawn, and `caption` sums them
    * up, as in `270 more, all met within 40ms`.
    */
-  readonly prerequisites: Readonly<{ lanes: readonly Lane[]; hidden: readonly Lane[]; words: string }>;
+  readonly prerequisites: Readonly<{ lanes: readonly Lane[]; hidden: readonly Lane[]; caption: string }>;
   readonly services: readonly Lane[];
   readonly cluster: readonly Lane[];
   /** All rows that are drawn, in their order. */
@@ -77,18 +77,18 @@ export interface Lane {
 }
 
 export interface Bar extends Stretch {
-  readonly look: keyof typeof lookWords;
-  readonly words: string;
+  readonly style: keyof typeof lookWords;
+  readonly caption: string;
 }
 
 /**
  * An icon at one point in time on the chart. `ready` means that a prerequisite is met or a service works, and `failed`
  * marks a failure.
  */
-export interface Mark<Look = 'ready' | 'failed'> {
+export interface Mark<MarkerStyle = 'ready' | 'failed'> {
   readonly at: Milliseconds;
-  readonly look: Look;
-  readonly words: string;
+  readonly style: MarkerStyle;
+  readonly caption: string;
 }
 
 /** The styles of bars with their meanings, in the order of the legend. Each has its own colour and pattern. */
@@ -107,14 +107,14 @@ export const lookWords = {
   doubt: 'not quorate, standby, maintenance',
 };
 
-export function lookOf(kind: Phase, failed: boolean): Bar['look'] {
+export function lookOf(kind: Phase, failed: boolean): Bar['style'] {
   if (kind === 'prerequisite') return failed ? 'late' : 'wait';
   if (kind === 'start') return failed ? 'failed' : 'start';
   if (kind === 'stable' || kind === 'queued' || kind === 'readiness' || kind === 'stop') return kind;
-  return alike[kind] ?? 'pause';
+  return borrowedBarStyles[kind] ?? 'pause';
 }
 
-const alike: { [Kind in Phase]?: Bar['look'] } = {
+const borrowedBarStyles: { [Kind in Phase]?: Bar['style'] } = {
   queue: 'queued',
   requires: 'wait',
   carrier: 'wait',
@@ -122,26 +122,26 @@ const alike: { [Kind in Phase]?: Bar['look'] } = {
   settle: 'stable',
 };
 
-const mostMoments = 12;
-const mostLogLines = 20;
+const maxMoments = 12;
+const maxLogLines = 20;
 /** If a chart row has more bars than this, neighbouring bars are merged, because they would be too thin to see. */
 export const mostBars = 120;
 /** The chart gives at most this many prerequisites a row of their own, because more rows are unreadable. */
-const mostLanes = 24;
+const maxLanes = 24;
 /**
  * If the chart has too many rows, at most this many unmet prerequisites with identical bars keep a row. The others are
  * only counted.
  */
-const mostAlike = 3;
+const maxIdenticalLanes = 3;
 
 export function timelineOf(report: ShownReport): Timeline {
   const spans = spansOf(report);
   const chain = criticalChain(report, spans);
   const until = Math.max(1, report.durationMs);
-  const prerequisites = foldLanes(prerequisiteLanes(report, spans, chain), until);
-  const [services, cluster] = [serviceLanes(report, spans, chain), clusterLanes(spans)];
+  const prerequisites = hideSurplusLanes(buildPrerequisiteLanes(report, spans, chain), until);
+  const [services, cluster] = [buildServiceLanes(report, spans, chain), buildClusterLanes(spans)];
   const lanes = [...prerequisites.lanes, ...services, ...cluster];
-  const moments = [...momentsOf(report, spans)].sort((one, other) => one.at - other.at).slice(0, mostMoments);
+  const moments = [...listMoments(report, spans)].sort((a, b) => a.at - b.at).slice(0, maxMoments);
 
   // A wait that went through several runs is drawn as one span, although the last run checked everything again.
   const long = chain.filter(({ from }) => from < (report.lastRunMs ?? 0));
@@ -149,18 +149,23 @@ export function timelineOf(report: ShownReport): Timeline {
   const changes = ends.filter(at => !long.some(({ from, to }) => from < at && at < to));
   // The time axis compresses long waits, to make room for the start of the services. In a failed run it compresses only
   // waits before corosync's start. A later wait is what ended that run, so it stays to scale.
-  const gate = report.gateMs ?? long.at(-1)?.to ?? 0;
-  const starts = endedWell(report) ? report.services.flatMap(one => one.attempts.map(each => each.requestedMs)) : [];
-  const shortening = { until: Math.max(gate, ...starts), waits: chain.filter(({ to }) => to <= gate) };
+  const startAllowedAt = report.gateMs ?? long.at(-1)?.to ?? 0;
+  const starts = endedWell(report)
+    ? report.services.flatMap(service => service.attempts.map(attempt => attempt.requestedMs))
+    : [];
+  const shortening = {
+    until: Math.max(startAllowedAt, ...starts),
+    waits: chain.filter(({ to }) => to <= startAllowedAt),
+  };
   const axis = axisOf(until, [...changes, ...moments.map(({ at }) => at)], shortening);
 
   // The heading of a failed run omits the longest wait, because the reader needs the cause of the failure instead.
-  const longest = toneOf(report.outcome) === 'bad' || long.length > 0 ? '' : longestWords(chain, until);
+  const longest = toneOf(report.outcome) === 'bad' || long.length > 0 ? '' : describeLongestWait(chain, until);
   const heading = headingOf(report, { Longest: longest, Cluster: describeCluster(report.cluster) });
   return {
     axis,
     chain,
-    drawnChain: joinShort(chain, until),
+    drawnChain: mergeShortIntervals(chain, until),
     heading,
     prerequisites,
     services,
@@ -170,56 +175,61 @@ export function timelineOf(report: ShownReport): Timeline {
   };
 }
 
-function longestWords(chain: readonly ChainSegment[], until: Milliseconds): string {
+function describeLongestWait(chain: readonly ChainSegment[], until: Milliseconds): string {
   const [first] = longestOf(chain);
   if (!first) return '';
   const share = Math.round((100 * first.took) / until);
   const part = share >= 99 ? 'nearly all' : `${share} %`;
-  return `${present(first.name, formatDuration(first.took), part).join(', ')} of the time: ${first.words}`;
+  return `${present(first.name, formatDuration(first.took), part).join(', ')} of the time: ${first.caption}`;
 }
 
-function* eventMoments(events: Spans['events']): Iterable<Timeline['moments'][number]> {
+function* listEventMoments(events: Spans['events']): Iterable<Timeline['moments'][number]> {
   const stops = new Map(Object.entries(stopMeaning));
   for (const event of events) {
     const { at, type } = event;
-    if (type === 'gate-passed') yield { at, look: 'gate', words: `start allowed, ${formatDuration(at)}` };
+    if (type === 'gate-passed') yield { at, style: 'gate', caption: `start allowed, ${formatDuration(at)}` };
     if (type === 'stack-found' && event.when === 'during-wait')
-      yield { at, look: 'event', words: 'started by something else' };
-    if (type === 'stack-retry') yield { at, look: 'event', words: `attempt ${event.attempt} of the stack` };
-    if (type === 'config-reloaded') yield { at, look: 'event', words: 'file read again' };
-    if (type === 'stop-requested') yield { at, look: 'event', words: stops.get(event.cause) ?? event.cause };
+      yield { at, style: 'event', caption: 'started by something else' };
+    if (type === 'stack-retry') yield { at, style: 'event', caption: `attempt ${event.attempt} of the stack` };
+    if (type === 'config-reloaded') yield { at, style: 'event', caption: 'file read again' };
+    if (type === 'stop-requested') yield { at, style: 'event', caption: stops.get(event.cause) ?? event.cause };
   }
 }
 
-function* momentsOf(report: Report, { events, end }: Spans): Iterable<Timeline['moments'][number]> {
+function* listMoments(report: Report, { events, end }: Spans): Iterable<Timeline['moments'][number]> {
   const wait = gateWaitOf(report);
   if (wait?.optional.length)
-    yield { at: wait.requiredAt, look: 'gate', words: timed('required met, ', wait.requiredAt) };
+    yield { at: wait.requiredAt, style: 'gate', caption: timed('required met, ', wait.requiredAt) };
 
-  yield* eventMoments(events);
+  yield* listEventMoments(events);
 
   const late = events.filter(event => event.type === 'prerequisite-late');
   // If other systemd jobs made the run miss its deadline, no event of a late prerequisite gives the time. The chart
   // then marks the deadline at the end of the run.
-  const deadline = report.outcome === 'late' && late.length === 0 ? end : late.find(one => one.limit === 'deadline');
+  const deadline =
+    report.outcome === 'late' && late.length === 0 ? end : late.find(event => event.limit === 'deadline');
   const isWaitingOn = report.trigger !== 'manual' && report.outcome === 'late';
   if (deadline && !isWaitingOn && !report.attempt)
-    yield { at: deadline.at, look: 'limit', words: `deadline ${formatDuration(report.deadlineMs)}` };
+    yield { at: deadline.at, style: 'limit', caption: `deadline ${formatDuration(report.deadlineMs)}` };
 }
 
 /** Returns the rows of the prerequisites in the order in which they were met. Unmet ones come last. */
-function prerequisiteLanes(report: Report, spans: Spans, chain: readonly ChainSegment[]): Lane[] {
+function buildPrerequisiteLanes(report: Report, spans: Spans, chain: readonly ChainSegment[]): Lane[] {
   const { prerequisites, services, gateMs, durationMs } = report;
   const byName = Map.groupBy(spans.prerequisites, ({ name }) => name);
   const waitedUntil = gateMs ?? Math.min(durationMs, ...services.flatMap(({ requestedMs }) => requestedMs ?? []));
   const rank = (row: ReportedPrerequisite) => (['met', 'skipped'].includes(row.state) ? 0 : 1 + Number(row.required));
-  const sorted = prerequisites.toSorted((one, other) => rank(one) - rank(other) || settledAt(one) - settledAt(other));
+  const sorted = prerequisites.toSorted((a, b) => rank(a) - rank(b) || settledAt(a) - settledAt(b));
 
   return sorted.map(row => {
     const { name, detail, hint, requiredBy, timeoutMs, watchedMs, state } = row;
     const own = byName.get(name) ?? [];
-    const met = gapsAfter(own, ({ end }) => end === 'done', isForCorosync(row) ? waitedUntil : durationMs);
-    const held = met.map((gap): Bar => ({ ...gap, look: 'held', words: `met for ${formatDuration(lengthOf(gap))}` }));
+    const met = findHealthyIntervals(own, ({ end }) => end === 'done', isForCorosync(row) ? waitedUntil : durationMs);
+    const held = met.map((gap): Bar => ({
+      ...gap,
+      style: 'held',
+      caption: `met for ${formatDuration(lengthOf(gap))}`,
+    }));
     const limit = row.required && report.trigger !== 'manual' ? '' : timed('timeout ', timeoutMs);
     const times = [(watchedMs ?? 0) >= 100 && timed('first checked after ', watchedMs), limit];
     return {
@@ -234,14 +244,14 @@ function prerequisiteLanes(report: Report, spans: Spans, chain: readonly ChainSe
         ...marksOf({ requiredBy }),
       ),
       log: [],
-      bars: coarsen([...own.map(barOf), ...held]),
-      marks: own.filter(hasFailed).map(span => ({ at: span.to.at, look: 'failed', words: spanWords(span) })),
-      critical: criticalOf(name, chain),
+      bars: mergeThinBars([...own.map(toBar), ...held]),
+      marks: own.filter(hasFailed).map(span => ({ at: span.to.at, style: 'failed', caption: spanWords(span) })),
+      critical: findCriticalIntervals(name, chain),
     };
   });
 }
 
-function serviceLanes(report: Report, spans: Spans, chain: readonly ChainSegment[]): Lane[] {
+function buildServiceLanes(report: Report, spans: Spans, chain: readonly ChainSegment[]): Lane[] {
   // Two phases can end with a working service: its readiness check after a start, and an outage (`lost`) that systemd
   // ended with a restart.
   const endsReady = ({ kind, end }: Span) => (kind === 'readiness' || kind === 'lost') && end === 'done';
@@ -250,22 +260,27 @@ function serviceLanes(report: Report, spans: Spans, chain: readonly ChainSegment
     const own = spans.services.filter(({ name }) => name === unit);
     const [before, last] = own.slice(-2);
     const wasRolledBack = last?.kind === 'stop' && last.end === 'done' && before?.end !== 'failed';
-    const works = gapsAfter(own, endsReady, state === 'ready' ? report.durationMs : 0);
+    const works = findHealthyIntervals(own, endsReady, state === 'ready' ? report.durationMs : 0);
 
     const times = Object.entries({ requested, active, ready }).map(([what, at]) => timed(`${what} after `, at));
-    const failures = attempts.map((one, index) => (one.jobResult ?? 'done') !== 'done' && attemptWords(one, index + 1));
+    const failures = attempts.map(
+      (attempt, index) => (attempt.jobResult ?? 'done') !== 'done' && attemptWords(attempt, index + 1),
+    );
     return {
       name: unit,
       note: serviceNote(service, wasRolledBack),
       tone: serviceTones[state],
       facts: present(detail, present(...times).join(', '), ...failures),
-      log: (log.length > 0 ? log : (attempts.at(-1)?.log ?? [])).slice(-mostLogLines),
-      bars: coarsen([...own.map(barOf), ...works.map((gap): Bar => ({ ...gap, look: 'held', words: 'works' }))]),
+      log: (log.length > 0 ? log : (attempts.at(-1)?.log ?? [])).slice(-maxLogLines),
+      bars: mergeThinBars([
+        ...own.map(toBar),
+        ...works.map((gap): Bar => ({ ...gap, style: 'held', caption: 'works' })),
+      ]),
       marks: own.flatMap((span): Mark[] => {
-        if (hasFailed(span)) return [{ at: span.to.at, look: 'failed', words: span.words || 'failed' }];
-        return endsReady(span) ? [{ at: span.to.at, look: 'ready', words: timed('ready after ', span.to.at) }] : [];
+        if (hasFailed(span)) return [{ at: span.to.at, style: 'failed', caption: span.caption || 'failed' }];
+        return endsReady(span) ? [{ at: span.to.at, style: 'ready', caption: timed('ready after ', span.to.at) }] : [];
       }),
-      critical: criticalOf(unit, chain),
+      critical: findCriticalIntervals(unit, chain),
     };
   });
 }
@@ -274,27 +289,31 @@ function serviceLanes(report: Report, spans: Spans, chain: readonly ChainSegment
  * Returns the periods in which a prerequisite was met or a service worked. Each lasts from the end of a successful wait
  * or start in `spans` until the next one begins, or else until the time `until`.
  */
-function gapsAfter(spans: readonly Span[], endsWell: (span: Span) => boolean, until: Milliseconds): Stretch[] {
+function findHealthyIntervals(
+  spans: readonly Span[],
+  endsWell: (span: Span) => boolean,
+  until: Milliseconds,
+): Stretch[] {
   return spans
     .flatMap((span, index) => (endsWell(span) ? { from: span.to.at, to: spans[index + 1]?.from.at ?? until } : []))
     .filter(({ from, to }) => to > from);
 }
 
-function barOf(span: Span): Bar {
-  const words = `${formatDuration(span.to.at - span.from.at)}: ${spanWords(span)}`;
-  return { from: span.from.at, to: span.to.at, look: lookOf(span.kind, hasFailed(span)), words };
+function toBar(span: Span): Bar {
+  const caption = `${formatDuration(span.to.at - span.from.at)}: ${spanWords(span)}`;
+  return { from: span.from.at, to: span.to.at, style: lookOf(span.kind, hasFailed(span)), caption };
 }
 
-function criticalOf(name: string, chain: readonly ChainSegment[]): readonly Stretch[] {
+function findCriticalIntervals(name: string, chain: readonly ChainSegment[]): readonly Stretch[] {
   const own = chain.filter(segment => segment.name === name).map(({ from, to }) => ({ from, to }));
-  return joinShort(own, chain.at(-1)?.to ?? 0);
+  return mergeShortIntervals(own, chain.at(-1)?.to ?? 0);
 }
 
 /**
  * Maps each chart row about the cluster, such as `quorum` or `DC`, to a function that reads its text and colour from
  * the cluster's state. An empty text means that there is nothing to draw.
  */
-const clusterRows: Readonly<Record<string, (cluster: RecordedCluster) => [words: string, tone: Tone]>> = {
+const clusterRows: Readonly<Record<string, (cluster: RecordedCluster) => [caption: string, tone: Tone]>> = {
   quorum: ({ quorate, waitForAll }) => {
     if (quorate === false) return [waitForAll ? 'waits for all nodes' : 'not quorate', 'doubtful'];
     return [quorate ? 'quorate' : '', 'good'];
@@ -304,23 +323,23 @@ const clusterRows: Readonly<Record<string, (cluster: RecordedCluster) => [words:
 };
 
 /** Returns the rows that show the cluster's state, each from the moment at which the cluster reported it. */
-function clusterLanes({ events, end }: Spans): Lane[] {
+function buildClusterLanes({ events, end }: Spans): Lane[] {
   const views = events.filter(event => event.type === 'cluster-observed');
   return Object.entries(clusterRows).flatMap(([name, read]) => {
     const bars: Bar[] = [];
     let tone: Tone = 'none';
     for (const [index, { at, cluster }] of views.entries()) {
-      const [words, now] = read(cluster);
-      if (words === '') continue;
+      const [caption, now] = read(cluster);
+      if (caption === '') continue;
       tone = now;
-      const same = bars.at(-1)?.words === words && bars.at(-1)?.to === at ? bars.pop() : undefined;
-      const look = tone === 'doubtful' ? 'doubt' : 'state';
-      bars.push({ from: same?.from ?? at, to: (views[index + 1] ?? end).at, look, words });
+      const same = bars.at(-1)?.caption === caption && bars.at(-1)?.to === at ? bars.pop() : undefined;
+      const style = tone === 'doubtful' ? 'doubt' : 'state';
+      bars.push({ from: same?.from ?? at, to: (views[index + 1] ?? end).at, style, caption });
     }
 
-    const facts = bars.slice(-10).map(({ words, from }) => `${words}, known after ${formatDuration(from)}`);
+    const facts = bars.slice(-10).map(({ caption, from }) => `${caption}, known after ${formatDuration(from)}`);
     const note = facts.at(-1);
-    return note ? { name, note, tone, facts, log: [], bars: coarsen(bars), marks: [], critical: [] } : [];
+    return note ? { name, note, tone, facts, log: [], bars: mergeThinBars(bars), marks: [], critical: [] } : [];
   });
 }
 
@@ -328,7 +347,7 @@ function clusterLanes({ events, end }: Spans): Lane[] {
  * Merges neighbouring periods that are too short to see in the chart. The merged period keeps the description of its
  * longest part.
  */
-function joinShort<Part extends Stretch>(parts: readonly Part[], until: Milliseconds): readonly Part[] {
+function mergeShortIntervals<Part extends Stretch>(parts: readonly Part[], until: Milliseconds): readonly Part[] {
   if (parts.length <= mostBars) return parts;
 
   const joined: (Stretch & { longest: Part })[] = [];
@@ -343,11 +362,11 @@ function joinShort<Part extends Stretch>(parts: readonly Part[], until: Millisec
 }
 
 /** Joins neighbouring bars of the same style if a row has too many bars to distinguish. */
-function coarsen(bars: readonly Bar[]): readonly Bar[] {
+function mergeThinBars(bars: readonly Bar[]): readonly Bar[] {
   if (bars.length <= mostBars) return bars;
   const width = Math.max(...bars.map(({ to }) => to)) / mostBars;
-  return Array.from(Map.groupBy(bars, ({ look, from }) => `${look} ${Math.floor(from / width)}`).values(), near =>
-    near.reduce((first, { to }) => ({ ...first, to, words: `${near.length} times in short` })),
+  return Array.from(Map.groupBy(bars, ({ style, from }) => `${style} ${Math.floor(from / width)}`).values(), near =>
+    near.reduce((first, { to }) => ({ ...first, to, caption: `${near.length} times in short` })),
   );
 }
 
@@ -355,41 +374,41 @@ function coarsen(bars: readonly Bar[]): readonly Bar[] {
  * Chooses which prerequisites get a chart row if there are too many. It keeps those that delayed the run, went wrong or
  * took longest, and sums up the others in one line.
  */
-function foldLanes(lanes: readonly Lane[], until: Milliseconds): Timeline['prerequisites'] {
-  if (lanes.length <= mostLanes) return { lanes, hidden: [], words: '' };
+function hideSurplusLanes(lanes: readonly Lane[], until: Milliseconds): Timeline['prerequisites'] {
+  if (lanes.length <= maxLanes) return { lanes, hidden: [], caption: '' };
 
   // The chart keeps only a few of the rows that look alike. Rows look alike if their bars have the same style and the
   // same times, rounded to a hundredth of the run.
   const place = (at: Milliseconds) => Math.round((100 * at) / until);
-  const shapeOf = (lane: Lane) => lane.tone + lane.bars.map(bar => [bar.look, place(bar.from), place(bar.to)]).join();
-  const repeats = new Set([...Map.groupBy(lanes, shapeOf).values()].flatMap(same => same.slice(mostAlike)));
+  const shapeOf = (lane: Lane) => lane.tone + lane.bars.map(bar => [bar.style, place(bar.from), place(bar.to)]).join();
+  const repeats = new Set([...Map.groupBy(lanes, shapeOf).values()].flatMap(same => same.slice(maxIdenticalLanes)));
 
-  const wasLost = ({ bars }: Lane) => bars.filter(({ look }) => look === 'wait' || look === 'late').length > 1;
-  const waitOf = ({ bars }: Lane) => total(bars.filter(({ look }) => look !== 'held'));
+  const wasLost = ({ bars }: Lane) => bars.filter(({ style }) => style === 'wait' || style === 'late').length > 1;
+  const waitOf = ({ bars }: Lane) => total(bars.filter(({ style }) => style !== 'held'));
   const matters = (lane: Lane) =>
     lane.critical.some(part => lengthOf(part) >= until / 200) || lane.tone === 'bad' || wasLost(lane);
 
   const longest = lanes
     .filter(lane => lane.tone === 'good' || !repeats.has(lane))
-    .sort((one, other) => Number(matters(other)) - Number(matters(one)) || waitOf(other) - waitOf(one));
-  const kept = new Set(longest.slice(0, mostLanes).filter(lane => matters(lane) || waitOf(lane) >= until / 100));
+    .sort((a, b) => Number(matters(b)) - Number(matters(a)) || waitOf(b) - waitOf(a));
+  const kept = new Set(longest.slice(0, maxLanes).filter(lane => matters(lane) || waitOf(lane) >= until / 100));
   const hidden = lanes.filter(lane => !kept.has(lane));
-  return { lanes: lanes.filter(lane => kept.has(lane)), hidden, words: hiddenWords(hidden) };
+  return { lanes: lanes.filter(lane => kept.has(lane)), hidden, caption: summarizeHiddenLanes(hidden) };
 }
 
-function hiddenWords(hidden: readonly Lane[]): string {
+function summarizeHiddenLanes(hidden: readonly Lane[]): string {
   const met = hidden.filter(({ tone }) => tone === 'good');
-  const unseen = hidden.filter(({ tone, bars }) => tone === 'none' && bars.length === 0).length;
-  const unmet = hidden.length - met.length - unseen;
+  const unchecked = hidden.filter(({ tone, bars }) => tone === 'none' && bars.length === 0).length;
+  const unmet = hidden.length - met.length - unchecked;
   if (unmet === hidden.length) return `${unmet} more, none of them met`;
-  if (unseen === hidden.length) return `${unseen} more, none of them looked at`;
+  if (unchecked === hidden.length) return `${unchecked} more, none of them looked at`;
 
   // The time in `all met within 40ms` counts from the start of the run, like every other "met" time in the picture.
   const last = met
     .flatMap(({ bars }) => bars)
-    .reduce((at, bar) => (bar.look === 'held' ? at : Math.max(at, bar.to)), 0);
+    .reduce((at, bar) => (bar.style === 'held' ? at : Math.max(at, bar.to)), 0);
   const within = last < 1 ? 'at once' : `within ${formatDuration(last)}`;
   if (met.length === hidden.length) return `${met.length} more, all met ${within}`;
-  const others = [unmet > 0 && `${unmet} not met`, unseen > 0 && `${unseen} not looked at`];
+  const others = [unmet > 0 && `${unmet} not met`, unchecked > 0 && `${unchecked} not looked at`];
   return `${hidden.length} more: ${present(met.length > 0 && `${met.length} met ${within}`, ...others).join(', ')}`;
 }

@@ -12,11 +12,11 @@ import type { Report, ReportedPrerequisite } from './report.ts';
 import { endingOf, isSettled } from './wait-ending.ts';
 
 /** A prerequisite that passed its first check counts only from this length on, so that a slow check is no wait. */
-const longWait: Milliseconds = 60_000;
+const longWaitMs: Milliseconds = 60_000;
 /** A command that takes over from muster.service begins within this time. After a longer pause, nobody was waiting. */
-const handOver: Milliseconds = 10_000;
+const maxHandOverMs: Milliseconds = 10_000;
 /** A boot may flap for weeks, so only this many of its longest waits are handed on. */
-const mostWaits = 50;
+const maxWaits = 50;
 
 /** Returns what the boot had done before this run. Reports of 0.1.0 to 0.3.0 have only the time and the last outcome. */
 export function earlierOf({ earlier, attempt, prerequisites }: Report): BootSoFar | undefined {
@@ -34,10 +34,10 @@ export function continuesBoot(report: Report): boolean {
 }
 
 /**
- * Sums up the boot with this run, and with the `pause` that has passed since the run's last record. Returns undefined if
+ * Sums up the boot with this run, and with the `pauseMs` that has passed since the run's last record. Returns undefined if
  * muster.service has not run in this boot.
  */
-export function bootOf(report: Report, pause: Milliseconds = 0): BootSoFar | undefined {
+export function bootOf(report: Report, pauseMs: Milliseconds = 0): BootSoFar | undefined {
   const earlier = earlierOf(report);
   if (earlier?.isOver) return earlier;
   if (!earlier && report.trigger !== 'boot') return undefined;
@@ -45,37 +45,37 @@ export function bootOf(report: Report, pause: Milliseconds = 0): BootSoFar | und
   const began = earlier?.tookMs ?? 0;
   const end = began + report.durationMs;
   const isOver = report.outcome === 'ready' || report.outcome === 'degraded';
-  const tookMs = isOver ? end : end + pause;
-  const halt = isOver ? undefined : haltAfter(report, pause);
+  const tookMs = isOver ? end : end + pauseMs;
+  const halt = isOver ? undefined : findHalt(report, pauseMs);
 
   const waits = report.prerequisites.reduce(
-    (all, row) => withPrerequisite(all, row, report, { began, until: halt ? end : tookMs }),
+    (all, row) => addPrerequisiteWait(all, row, report, { began, until: halt ? end : tookMs }),
     earlier?.waits ?? [],
   );
-  const optional = isOver ? optionalWaits(report, began) : [];
-  const all = halt ? withHalt(waits, { ...halt, fromMs: end, toMs: tookMs }, began) : [...waits, ...optional];
-  return { tookMs, isOver, waits: longestOnly(all), endedBy: endingOf(report, earlier) };
+  const optional = isOver ? listOptionalWaits(report, began) : [];
+  const all = halt ? addHalt(waits, { ...halt, fromMs: end, toMs: tookMs }, began) : [...waits, ...optional];
+  return { tookMs, isOver, waits: keepLongestWaits(all), endedBy: endingOf(report, earlier) };
 }
 
 type Times = Readonly<Record<'began' | 'until', Milliseconds>>;
 
-function withPrerequisite(
+function addPrerequisiteWait(
   waits: readonly BootWait[],
   row: ReportedPrerequisite,
   { events }: Report,
   { began, until }: Times,
 ): readonly BootWait[] {
   const { name, required, seen, watchedMs, waitedMs } = row;
-  const open = waits.find(one => one.kind === 'prerequisite' && one.name === name && one.toMs >= began);
+  const ongoing = waits.find(wait => wait.kind === 'prerequisite' && wait.name === name && wait.toMs >= began);
   // An edit may have made the prerequisite optional, and its timeout then ends the wait.
   const isMissing = required ? !isSettled(row) : row.state === 'unmet';
   const isCause = required && seen !== null && (isMissing || hasDelayed(row, events));
-  if (!open && !isCause) return waits;
+  if (!ongoing && !isCause) return waits;
 
   const watched = began + (watchedMs ?? 0);
-  const times = { fromMs: open?.fromMs ?? watched, toMs: isMissing ? until : watched + waitedMs };
-  const detail = reasonOf(row, events, open?.detail);
-  return [...waits.filter(one => one !== open), { kind: 'prerequisite', name, detail, ...times }];
+  const times = { fromMs: ongoing?.fromMs ?? watched, toMs: isMissing ? until : watched + waitedMs };
+  const detail = findWaitReason(row, events, ongoing?.detail);
+  return [...waits.filter(wait => wait !== ongoing), { kind: 'prerequisite', name, detail, ...times }];
 }
 
 function hasDelayed(row: ReportedPrerequisite, events: Report['events']): boolean {
@@ -85,25 +85,25 @@ function hasDelayed(row: ReportedPrerequisite, events: Report['events']): boolea
   if (wasUp && isForCorosync(row)) return false;
 
   const first = events.filter(event => event.type === 'prerequisite-observed').find(event => event.name === name);
-  return waitedMs >= longWait || first?.status !== 'met';
+  return waitedMs >= longWaitMs || first?.status !== 'met';
 }
 
 /** An optional prerequisite delays the boot only in the run that starts the cluster, and only after the required ones. */
-function optionalWaits({ prerequisites, events }: Report, began: Milliseconds): BootWait[] {
+function listOptionalWaits({ prerequisites, events }: Report, began: Milliseconds): BootWait[] {
   const rows = prerequisites.filter(isForCorosync);
   const requiredAt = Math.max(0, ...rows.filter(({ required }) => required).map(settledAt));
   const later = rows.filter(row => settledAt(row) - requiredAt >= shortestWait && hasDelayed(row, events));
   return later.map(row => ({
     kind: 'prerequisite',
     name: row.name,
-    detail: reasonOf(row, events),
+    detail: findWaitReason(row, events),
     fromMs: began + Math.max(requiredAt, row.watchedMs ?? 0),
     toMs: began + settledAt(row),
   }));
 }
 
 /** The last reason before a prerequisite is met, such as `is starting`, shows only the recovery and not the cause. */
-function reasonOf(row: ReportedPrerequisite, events: Report['events'], known = ''): string {
+function findWaitReason(row: ReportedPrerequisite, events: Report['events'], known = ''): string {
   if (!isSettled(row) && row.seen !== null) return row.detail;
   if (known !== '') return known;
   const observed = events.filter(event => event.type === 'prerequisite-observed');
@@ -111,13 +111,13 @@ function reasonOf(row: ReportedPrerequisite, events: Report['events'], known = '
 }
 
 /** Everybody can read the next report, and it has no logs by which muster could recognise a quotation. */
-function causeOfFailure({ reason, services, diagnosis }: Report): string {
+function describeFailurePublicly({ reason, services, diagnosis }: Report): string {
   const logs = services.flatMap(({ log, attempts }) => [log, ...attempts.map(attempt => attempt.log)]);
   return diagnosis?.cause?.message ?? logRemover(logs)(reason);
 }
 
 /** Says why the cluster stays down after this run, unless muster just continues to wait. */
-function haltAfter(report: Report, pause: Milliseconds): Omit<BootWait, 'fromMs' | 'toMs'> | undefined {
+function findHalt(report: Report, pauseMs: Milliseconds): Omit<BootWait, 'fromMs' | 'toMs'> | undefined {
   const { outcome, reason, exitCode, services, events } = report;
   if (outcome === null || (report.trigger === 'boot' && exitCode === restartStatus)) return undefined;
   if (outcome === 'held') {
@@ -127,17 +127,17 @@ function haltAfter(report: Report, pause: Milliseconds): Omit<BootWait, 'fromMs'
 
   const failed = services.find(({ state }) => state === 'failed');
   if (outcome !== 'interrupted' && (failed || outcome === 'failed'))
-    return { kind: 'failed', name: failed?.unit ?? '', detail: causeOfFailure(report) };
-  if (pause <= handOver) return undefined;
+    return { kind: 'failed', name: failed?.unit ?? '', detail: describeFailurePublicly(report) };
+  if (pauseMs <= maxHandOverMs) return undefined;
   return { kind: 'stopped', name: '', detail: outcome === 'interrupted' ? 'muster was told to stop' : reason };
 }
 
-function withHalt(waits: readonly BootWait[], halt: BootWait, began: Milliseconds): readonly BootWait[] {
-  const open = waits.find(({ kind, name, toMs }) => kind === halt.kind && name === halt.name && toMs >= began);
-  return [...waits.filter(one => one !== open), { ...halt, fromMs: open?.fromMs ?? halt.fromMs }];
+function addHalt(waits: readonly BootWait[], halt: BootWait, began: Milliseconds): readonly BootWait[] {
+  const ongoing = waits.find(({ kind, name, toMs }) => kind === halt.kind && name === halt.name && toMs >= began);
+  return [...waits.filter(wait => wait !== ongoing), { ...halt, fromMs: ongoing?.fromMs ?? halt.fromMs }];
 }
 
-function longestOnly(waits: readonly BootWait[]): BootWait[] {
-  const longestFirst = waits.toSorted((one, other) => other.toMs - other.fromMs - (one.toMs - one.fromMs));
-  return longestFirst.slice(0, mostWaits).sort((one, other) => one.fromMs - other.fromMs);
+function keepLongestWaits(waits: readonly BootWait[]): BootWait[] {
+  const longestFirst = waits.toSorted((a, b) => b.toMs - b.fromMs - (a.toMs - a.fromMs));
+  return longestFirst.slice(0, maxWaits).sort((a, b) => a.fromMs - b.fromMs);
 }

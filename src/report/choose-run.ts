@@ -44,16 +44,16 @@ export function startedByToday(report: Report, clock: Ports['clock']): Report {
  * Returns the stored boot that the user names with an offset such as `-1` or the beginning of a boot id. Throws if the
  * name is invalid or ambiguous, or if that boot is not stored.
  */
-export function chooseBoot(boots: Boots, which: string): KeptBoot {
-  const name = readBootName(which);
+export function chooseBoot(boots: Boots, selector: string): KeptBoot {
+  const name = readBootName(selector);
   if (!name) {
-    const back = /^\+?\d+$/.test(which) ? '; boots are counted back, -1 is the one before this one' : '';
+    const back = /^\+?\d+$/.test(selector) ? '; boots are counted back, -1 is the one before this one' : '';
     const takes = '0, -1, -2 and so on, or at least 4 characters of a boot id';
-    throw new UserError('boot-name', { name: which, what: `${takes}${back}` });
+    throw new UserError('boot-name', { name: selector, what: `${takes}${back}` });
   }
 
   const [boot, ...more] = findBoots(boots, name);
-  if (more.length > 0) throw new UserError('boot-ambiguous', { name: which, count: String(more.length + 1) });
+  if (more.length > 0) throw new UserError('boot-ambiguous', { name: selector, count: String(more.length + 1) });
   if (boot) return boot;
   if ('prefix' in name)
     throw new UserError('boot-not-kept', { what: `no boot is kept whose id begins with ${name.prefix}` });
@@ -64,14 +64,14 @@ export function chooseBoot(boots: Boots, which: string): KeptBoot {
   throw new UserError('boot-not-kept', { what: `${missing}; kept ${offsets.length === 1 ? 'is' : 'are'} ${kept}` });
 }
 
-/** Returns the run with the number `which`, counted from 1, or the last run if no number is given. */
-export function chooseRun(boot: KeptBoot, which: string | undefined): KeptRun {
+/** Returns the run with the number `runNumber`, counted from 1, or the last run if no number is given. */
+export function chooseRun(boot: KeptBoot, runNumber: string | undefined): KeptRun {
   const runs = runsOf(boot);
-  if (which === undefined) return runs.at(-1) as KeptRun;
-  if (!/^[1-9]\d{0,3}$/.test(which)) throw new UserError('run-name', { name: which, most: String(mostRuns) });
-  const run = runs[Number(which) - 1];
+  if (runNumber === undefined) return runs.at(-1) as KeptRun;
+  if (!/^[1-9]\d{0,3}$/.test(runNumber)) throw new UserError('run-name', { name: runNumber, most: String(mostRuns) });
+  const run = runs[Number(runNumber) - 1];
   if (run) return run;
-  throw new UserError('run-not-kept', { name: which, boot: describeBoot(boot), has: count(runs.length, 'run') });
+  throw new UserError('run-not-kept', { name: runNumber, boot: describeBoot(boot), has: count(runs.length, 'run') });
 }
 
 /**
@@ -85,10 +85,10 @@ export function addIfNotKept(records: readonly BootRecord[], report: Report): re
 
   const { bootId } = report;
   const longer: BootRecord = { schema: 'muster.boot/1', bootId, runs: [...(record?.runs ?? []), report] };
-  return [longer, ...records.filter(one => one !== record)];
+  return [longer, ...records.filter(stored => stored !== record)];
 }
 
-/** Makes the runs of a boot count from its first attempt. A run by hand that continued the boot counts as part of it. */
+/** Makes the runs of a boot count from its first invocation. A run by hand that continued the boot counts as part of it. */
 export function asWhole(boot: KeptBoot): KeptBoot {
   const runs = boot.runs.map((run): Report => (continuesBoot(run) ? { ...wholeBoot(run), trigger: 'boot' } : run));
   return { ...boot, runs };
@@ -101,25 +101,25 @@ export function asWhole(boot: KeptBoot): KeptBoot {
 export function comparisonOf(
   boots: Boots,
   boot: KeptBoot,
-  which: string | undefined,
+  runNumber: string | undefined,
   against: string | true,
 ): Comparison {
-  const run = which === undefined ? standsFor(boot, 'boot') : chooseRun(boot, which);
+  const run = runNumber === undefined ? standsFor(boot, 'boot') : chooseRun(boot, runNumber);
   const others = boots.filter(other => other !== boot).map(other => standsFor(other, run.report.trigger));
-  const alike = others.filter(one => isLike(one, run));
+  const comparable = others.filter(candidate => isLike(candidate, run));
 
   if (against === 'all') {
-    const [newest, ...more] = alike;
+    const [newest, ...more] = comparable;
     if (!newest) throw new UserError('nothing-to-compare', { why: explainNoneAlike(run, others) });
-    return compare(run, [newest, ...more], { leftOut: others.filter(one => !isLike(one, run)) });
+    return compare(run, [newest, ...more], { leftOut: others.filter(candidate => !isLike(candidate, run)) });
   }
 
   const chosen = against === true ? boots[boots.indexOf(boot) + 1] : chooseBoot(boots, against);
   const name = describeBoot(boot);
   if (chosen === boot) throw new UserError('compared-with-itself', { boot: name });
 
-  const other = others.find(one => one.boot.bootId === chosen?.bootId);
-  if (other) return compare(run, [other], { spreadFrom: alike });
+  const other = others.find(candidate => candidate.boot.bootId === chosen?.bootId);
+  if (other) return compare(run, [other], { spreadFrom: comparable });
   const reason = boots.length === 1 ? `only ${name} is kept` : `${name} is the oldest one that is kept`;
   throw new UserError('nothing-to-compare', { why: reason });
 }

@@ -56,7 +56,7 @@ export interface Compared extends Measure {
  * A step counts as slower or faster only if its two durations differ enough. They must differ by `duration`
  * milliseconds, and by the fraction `part` of the shorter one.
  */
-const noise = { duration: 1000, part: 0.2 };
+const noiseThreshold = { duration: 1000, part: 0.2 };
 /** muster needs a step's duration from at least this many runs before it computes a usual range for that step. */
 export const fewest = 5;
 
@@ -69,12 +69,12 @@ export function compare(
   against: readonly [KeptRun, ...KeptRun[]],
   { spreadFrom = against, leftOut = [] }: { spreadFrom?: readonly KeptRun[]; leftOut?: readonly KeptRun[] } = {},
 ): Comparison {
-  const [valuesOf, spreadOf] = [timesIn(against), timesIn(spreadFrom)];
-  const measures = measuresOf(run.report).map((measure): Compared => {
+  const [valuesOf, spreadOf] = [indexDurations(against), indexDurations(spreadFrom)];
+  const measures = listMeasures(run.report).map((measure): Compared => {
     const [values, spread] = [valuesOf(measure), spreadOf(measure)];
     const usual = quartilesOf(values)?.median ?? null;
     const quartiles = spread.length >= fewest ? (quartilesOf(spread) ?? null) : null;
-    const change = measure.took === null || usual === null ? null : trendOf(measure.took, usual, quartiles);
+    const change = measure.took === null || usual === null ? null : classifyChange(measure.took, usual, quartiles);
     return { ...measure, usual, quartiles, samples: values.length, change };
   });
 
@@ -104,8 +104,8 @@ export function standsFor(boot: KeptBoot, trigger: Trigger): KeptRun {
  * True if the durations of two runs are comparable. Both must have begun in the same way (at boot or by hand), and both
  * or neither must have started a service.
  */
-export function isLike(one: KeptRun, other: KeptRun): boolean {
-  return one.report.trigger === other.report.trigger && isStart(one.report) === isStart(other.report);
+export function isLike(run: KeptRun, other: KeptRun): boolean {
+  return run.report.trigger === other.report.trigger && isStart(run.report) === isStart(other.report);
 }
 
 /** A whole boot counts as a start even if somebody else has started its services. */
@@ -117,16 +117,21 @@ function isStart(report: ShownReport): boolean {
  * Says whether a step, such as the wait for a disk, became slower or faster than in another run. The answer is `same`
  * if the difference is small, or if both durations lie within the range that other boots show.
  */
-function trendOf(now: Milliseconds, before: Milliseconds, quartiles: Quartiles | null): 'slower' | 'faster' | 'same' {
-  const isSmall = Math.abs(now - before) < Math.max(noise.duration, noise.part * Math.min(now, before));
+function classifyChange(
+  now: Milliseconds,
+  before: Milliseconds,
+  quartiles: Quartiles | null,
+): 'slower' | 'faster' | 'same' {
+  const isSmall =
+    Math.abs(now - before) < Math.max(noiseThreshold.duration, noiseThreshold.part * Math.min(now, before));
   if (isSmall || (quartiles && isUsual(now, quartiles) && isUsual(before, quartiles))) return 'same';
   return now > before ? 'slower' : 'faster';
 }
 
 /** Returns a function that lists how long the same step took in each of the runs that have it. */
-function timesIn(runs: readonly KeptRun[]): (measure: Measure) => Milliseconds[] {
+function indexDurations(runs: readonly KeptRun[]): (measure: Measure) => Milliseconds[] {
   const keyOf = ({ phase, name }: Measure) => `${phase} ${name}`;
-  const tables = runs.map(({ report }) => new Map(measuresOf(report).map(each => [keyOf(each), each.took])));
+  const tables = runs.map(({ report }) => new Map(listMeasures(report).map(measure => [keyOf(measure), measure.took])));
   return measure => tables.flatMap(table => table.get(keyOf(measure)) ?? []);
 }
 
@@ -148,7 +153,7 @@ interface Measure {
  * Lists the durations to compare: first the total until all services were ready, then each wait and each service's
  * start. The durations of a service that was already running are null.
  */
-function measuresOf(report: Report): Measure[] {
+function listMeasures(report: Report): Measure[] {
   return [
     { phase: 'ready', name: '', took: readyAfter(report) },
     { phase: 'gate', name: '', took: report.gateMs },

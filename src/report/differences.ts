@@ -32,16 +32,16 @@ export function differencesOf(now: Report, before: Report, { outcome, state }: W
    * Lists the prerequisites, services or other items that are new, changed or gone since the earlier run. For an item
    * in both runs, the callback `changes` describes the differences.
    */
-  function among<Item>(
+  function diffItems<Item>(
     what: Difference['what'],
-    itemsOf: (report: Report) => (readonly [name: string, detail: string, item: Item])[],
+    listItems: (report: Report) => (readonly [name: string, detail: string, item: Item])[],
     changes: (now: Item, before: Item) => string[] = () => [],
   ): Difference[] {
-    const earlier = new Map(itemsOf(before).map(([name, , item]) => [name, item]));
-    const names = new Set(itemsOf(now).map(([name]) => name));
-    const gone = itemsOf(before).filter(([name]) => !names.has(name));
+    const earlier = new Map(listItems(before).map(([name, , item]) => [name, item]));
+    const names = new Set(listItems(now).map(([name]) => name));
+    const gone = listItems(before).filter(([name]) => !names.has(name));
 
-    const others = itemsOf(now).flatMap(([name, detail, item]): Difference[] => {
+    const others = listItems(now).flatMap(([name, detail, item]): Difference[] => {
       const old = earlier.get(name);
       if (old === undefined) return [{ change: 'new', what, name, detail }];
       return changes(item, old).map(detail => ({ change: 'changed', what, name, detail }));
@@ -51,35 +51,38 @@ export function differencesOf(now: Report, before: Report, { outcome, state }: W
 
   const keys = ['trigger', 'version', 'host'] as const;
   return [
-    ...among('run', run => [['outcome', '', outcome(run)]], changed),
-    ...among('run', run => keys.map(key => [key, '', run[key]]), changed),
-    ...among(
+    ...diffItems('run', run => [['outcome', '', outcome(run)]], describeChange),
+    ...diffItems('run', run => keys.map(key => [key, '', run[key]]), describeChange),
+    ...diffItems(
       'prerequisite',
-      run => run.prerequisites.map(one => [one.name, `${one.text}: ${state(one)}`, one]),
-      (one, old) => prerequisiteChanges(one, old, state),
+      run =>
+        run.prerequisites.map(prerequisite => [
+          prerequisite.name,
+          `${prerequisite.text}: ${state(prerequisite)}`,
+          prerequisite,
+        ]),
+      (prerequisite, old) => diffPrerequisite(prerequisite, old, state),
     ),
-    ...among('service', run => run.services.map(one => [one.unit, one.state, one]), serviceChanges),
-    ...among('finding', run => run.findings.map(one => [`${one.code}: ${one.message}`, one.severity, one])),
+    ...diffItems('service', run => run.services.map(service => [service.unit, service.state, service]), diffService),
+    ...diffItems('finding', run =>
+      run.findings.map(finding => [`${finding.code}: ${finding.message}`, finding.severity, finding]),
+    ),
   ];
 }
 
-function prerequisiteChanges(
-  now: ReportedPrerequisite,
-  before: ReportedPrerequisite,
-  state: Wording['state'],
-): string[] {
+function diffPrerequisite(now: ReportedPrerequisite, before: ReportedPrerequisite, state: Wording['state']): string[] {
   const need = now.required !== before.required && (now.required ? 'now required' : 'no longer required');
   const losses = now.lost !== before.lost && `lost ${times(now.lost)}, before ${before.lost}`;
-  return present(...changed(now.text, before.text), need, ...changed(state(now), state(before)), losses);
+  return present(...describeChange(now.text, before.text), need, ...describeChange(state(now), state(before)), losses);
 }
 
-function serviceChanges(now: ReportedService, before: ReportedService): string[] {
+function diffService(now: ReportedService, before: ReportedService): string[] {
   const [starts, earlier] = [now.attempts.length, before.attempts.length];
   const attempts = starts !== earlier && starts + earlier >= 2 && `${count(starts, 'attempt')}, before ${earlier}`;
   const how = ({ foundActive }: ReportedService) => (foundActive ? 'found running' : 'not found running');
-  return present(...changed(now.state, before.state), ...changed(how(now), how(before)), attempts);
+  return present(...describeChange(now.state, before.state), ...describeChange(how(now), how(before)), attempts);
 }
 
-function changed(now: string, before: string): string[] {
+function describeChange(now: string, before: string): string[] {
   return now === before ? [] : [`${now}, before ${before}`];
 }

@@ -10,7 +10,7 @@ import { parseJson, reportSchema, type Report } from './report.ts';
 
 /** muster keeps this many of the newest runs of a boot, and this many of the newest boots. */
 export const mostRuns = 20;
-const mostBoots = 50;
+const maxStoredBoots = 50;
 
 export interface BootRecord {
   readonly schema: 'muster.boot/1';
@@ -56,7 +56,7 @@ export async function addRun(history: History, report: Report): Promise<boolean>
   const name = `${bootId}.json`;
   // The new run is appended, so that a retry or a manual `muster up` does not replace the first run of the boot. The
   // earlier runs are not validated here, because validating twenty large reports takes 100 MB of memory.
-  const earlier = (await readFile(history, name))?.runs ?? [];
+  const earlier = (await readUnvalidatedRecord(history, name))?.runs ?? [];
   const record = { schema: 'muster.boot/1', bootId, runs: [...earlier, report].slice(-mostRuns) };
 
   try {
@@ -66,13 +66,13 @@ export async function addRun(history: History, report: Report): Promise<boolean>
     return false;
   }
 
-  await forgetOldBoots(history, name);
+  await removeOldBoots(history, name);
   return true;
 }
 
 /** Returns the newest of all stored runs. */
 export async function readLastRun(history: History): Promise<Report | undefined> {
-  for (const name of (await list(history)).filter(isRecordName)) {
+  for (const name of (await listNewestFirst(history)).filter(isRecordName)) {
     const record = await readRecord(history, name);
     if (record) return record.runs.at(-1);
   }
@@ -81,7 +81,7 @@ export async function readLastRun(history: History): Promise<Report | undefined>
 
 /** Reads the last boot in which muster.service ran. Returns its run that started the cluster, or else its last run. */
 export async function readLastBootRun(history: History): Promise<Report | undefined> {
-  for (const name of (await list(history)).filter(isRecordName)) {
+  for (const name of (await listNewestFirst(history)).filter(isRecordName)) {
     const runs = (await readRecord(history, name))?.runs.filter(({ trigger }) => trigger === 'boot') ?? [];
     // Prefer the boot's first run that got as far as starting corosync. A later `systemctl restart muster` says less
     // about the boot, because somebody may have fixed things by hand before it.
@@ -92,41 +92,41 @@ export async function readLastBootRun(history: History): Promise<Report | undefi
 
 /** Returns all stored boots, the newest first. */
 export async function readBoots(history: History): Promise<BootRecord[]> {
-  const names = (await list(history)).filter(isRecordName);
+  const names = (await listNewestFirst(history)).filter(isRecordName);
   const records = await Promise.all(names.map(name => readRecord(history, name)));
   return records.filter(record => record !== undefined);
 }
 
 async function readRecord(history: History, name: string): Promise<BootRecord | undefined> {
-  const file = await readFile(history, name);
+  const file = await readUnvalidatedRecord(history, name);
   if (!file) return undefined;
 
   const runs = file.runs.flatMap(run => reportSchema.safeParse(run).data ?? []);
   const lost = file.runs.length - runs.length;
-  if (runs.length === 0) history.notice('record-skipped', { file: name, reason: notOurs });
+  if (runs.length === 0) history.notice('record-skipped', { file: name, reason: invalidRecordReason });
   else if (lost > 0) history.notice('runs-skipped', { file: name, lost: String(lost), all: String(file.runs.length) });
   return runs.length === 0 ? undefined : { schema: 'muster.boot/1', bootId: file.bootId, runs };
 }
 
 /** Reads the file of a boot without validating its runs, so any of them may be damaged. */
-async function readFile(history: History, name: string): Promise<z.output<typeof schema> | undefined> {
+async function readUnvalidatedRecord(history: History, name: string): Promise<z.output<typeof schema> | undefined> {
   const skip = (reason: string) => history.notice('record-skipped', { file: name, reason });
   const reading = readReports(history.files, `${history.folder}/${name}`);
   const text = await reading.catch((error: unknown) => skip(messageOf(error)));
   if (text === undefined) return undefined;
 
   const file = schema.safeParse(parseJson(text));
-  if (!file.success) skip(notOurs);
+  if (!file.success) skip(invalidRecordReason);
   return file.data;
 }
 
-const notOurs = "it is not a record of muster's (schema muster.boot/1), or damaged";
+const invalidRecordReason = "it is not a record of muster's (schema muster.boot/1), or damaged";
 
-async function forgetOldBoots(history: History, justWritten: string): Promise<void> {
-  const names = await list(history);
+async function removeOldBoots(history: History, justWritten: string): Promise<void> {
+  const names = await listNewestFirst(history);
   const others = names.filter(name => isRecordName(name) && name !== justWritten);
   const halfWritten = names.filter(name => temporaryPattern.test(name));
-  const old = others.slice(mostBoots - 1);
+  const old = others.slice(maxStoredBoots - 1);
   const copies = old.map(privatePathOf).filter(name => names.includes(name));
   for (const name of [...copies, ...old, ...halfWritten]) {
     try {
@@ -138,14 +138,14 @@ async function forgetOldBoots(history: History, justWritten: string): Promise<vo
 }
 
 /** Lists the names of the files in the folder of stored runs, the most recently modified first. */
-async function list({ files, folder, notice }: History): Promise<string[]> {
+async function listNewestFirst({ files, folder, notice }: History): Promise<string[]> {
   try {
     const found = ((await files.list(folder)) ?? []).map(async name => {
       const entry = await files.entry(`${folder}/${name}`);
       return entry?.type === 'file' || entry?.type === 'symlink' ? [{ name, modifiedMs: entry.modifiedAt }] : [];
     });
     const all = (await Promise.all(found)).flat();
-    return all.sort((one, other) => other.modifiedMs - one.modifiedMs).map(({ name }) => name);
+    return all.sort((a, b) => b.modifiedMs - a.modifiedMs).map(({ name }) => name);
   } catch (error) {
     notice('records-unlisted', { reason: messageOf(error) });
     return [];

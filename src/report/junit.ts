@@ -33,16 +33,16 @@ type Suite = readonly [name: string, tookMs: Milliseconds, cases: readonly Case[
 export function renderJunit(report: Report): string {
   const { durationMs, gateMs, prerequisites, services, findings } = report;
   const suites: Suite[] = [
-    ['muster.run', durationMs, [runCase(report)]],
-    ['muster.prerequisites', gateMs ?? durationMs, prerequisites.map(prerequisiteCase)],
-    ['muster.services', durationMs - (gateMs ?? 0), services.map(one => serviceCase(one, report))],
-    ['muster.findings', 0, findingCases(findings)],
+    ['muster.run', durationMs, [buildRunCase(report)]],
+    ['muster.prerequisites', gateMs ?? durationMs, prerequisites.map(buildPrerequisiteCase)],
+    ['muster.services', durationMs - (gateMs ?? 0), services.map(service => buildServiceCase(service, report))],
+    ['muster.findings', 0, buildFindingCases(findings)],
   ];
-  const body = suites.filter(([, , cases]) => cases.length > 0).map((suite, id) => suiteElement(suite, id, report));
+  const body = suites.filter(([, , cases]) => cases.length > 0).map((suite, id) => renderSuite(suite, id, report));
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n${body.join('')}</testsuites>\n`;
 }
 
-function runCase(report: Report): Case {
+function buildRunCase(report: Report): Case {
   const { outcome, reason, advice, durationMs, diagnosis } = report;
   const cause = diagnosis?.cause;
   const body = present(reason, cause && `${cause.message}; ${cause.why}`, logSteps(advice).join('\n'));
@@ -57,17 +57,19 @@ const elementByTone = { good: undefined, bad: 'failure', doubtful: 'skipped', no
  * Builds the JUnit test case of a prerequisite. If the prerequisite is optional and unmet, or was never checked, the
  * case is skipped, so that it does not fail a CI build.
  */
-function prerequisiteCase(one: ReportedPrerequisite): Case {
-  const { name, description, text, state, waitedMs, detail, hint } = one;
-  const element = elementByTone[toneOfPrerequisite(one)];
-  const message = isUnseen(one) ? `not checked: ${text}` : detail || text;
+function buildPrerequisiteCase(prerequisite: ReportedPrerequisite): Case {
+  const { name, description, text, state, waitedMs, detail, hint } = prerequisite;
+  const element = elementByTone[toneOfPrerequisite(prerequisite)];
+  const message = isUnseen(prerequisite) ? `not checked: ${text}` : detail || text;
   const body = [description, text, detail, ...logSteps(hint)];
   return { name, tookMs: waitedMs, element, type: state, message, body, note: `${state}: ${message}` };
 }
 
-function serviceCase(service: ReportedService, report: Report): Case {
+function buildServiceCase(service: ReportedService, report: Report): Case {
   const { unit, state, detail, attempts, requestedMs, readyMs, log } = service;
-  const failed = attempts.flatMap((one, i) => (one.detail ? [`attempt ${i + 1}: ${one.detail}`, ...one.log] : []));
+  const failed = attempts.flatMap((attempt, i) =>
+    attempt.detail ? [`attempt ${i + 1}: ${attempt.detail}`, ...attempt.log] : [],
+  );
   // If the run ended well although this service is not ready, the service was optional. Its test case is then skipped
   // instead of failed.
   const missing = state === 'skipped' || endedWell(report) ? 'skipped' : 'failure';
@@ -85,7 +87,7 @@ function serviceCase(service: ReportedService, report: Report): Case {
   };
 }
 
-function findingCases(findings: Report['findings']): Case[] {
+function buildFindingCases(findings: Report['findings']): Case[] {
   return findings.map(({ code, severity, message, remedy }, index) => {
     // GitLab merges test cases with the same name, so a repeated finding code gets a number.
     const before = findings.slice(0, index).filter(other => other.code === code).length;
@@ -95,16 +97,16 @@ function findingCases(findings: Report['findings']): Case[] {
   });
 }
 
-function suiteElement([name, tookMs, cases]: Suite, id: number, report: Report): string {
+function renderSuite([name, tookMs, cases]: Suite, id: number, report: Report): string {
   const { version, trigger, outcome, exitCode, bootId, startedAt } = report;
   // Ant's JUnit schema allows no time zone in `timestamp`, so it gets the node's local time. The suite's property
   // `startedAt` has the time with its zone.
   const timestamp = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d/.exec(startedAt)?.[0] ?? '1970-01-01T00:00:00';
-  const hostname = token(report.host) || 'localhost';
+  const hostname = toXmlToken(report.host) || 'localhost';
 
-  const counted = (element: Case['element']) => cases.filter(one => one.element === element).length;
+  const counted = (element: Case['element']) => cases.filter(testCase => testCase.element === element).length;
   const counts = { tests: cases.length, failures: counted('failure'), errors: 0, skipped: counted('skipped') };
-  const attributes = { name, package: 'muster', id, timestamp, hostname, ...counts, time: seconds(tookMs) };
+  const attributes = { name, package: 'muster', id, timestamp, hostname, ...counts, time: formatSeconds(tookMs) };
   const properties = Object.entries({ version, trigger, outcome, exitCode, bootId, startedAt });
 
   return [
@@ -112,16 +114,16 @@ function suiteElement([name, tookMs, cases]: Suite, id: number, report: Report):
     '    <properties>',
     ...properties.map(([name, value]) => `      <property${xmlAttributes({ name, value: value ?? '' })}/>`),
     '    </properties>',
-    ...cases.map(one => caseElement(one, name)),
-    `    <system-out>${content(cases.map(one => prefixed(`${one.name}: `, one.note)))}</system-out>`,
+    ...cases.map(testCase => renderCase(testCase, name)),
+    `    <system-out>${renderContent(cases.map(testCase => prefixed(`${testCase.name}: `, testCase.note)))}</system-out>`,
     '    <system-err></system-err>\n  </testsuite>\n',
   ].join('\n');
 }
 
-function caseElement({ name, tookMs, element, type, message, body }: Case, classname: string): string {
-  const start = `    <testcase${xmlAttributes({ name: token(name) || '-', classname, time: seconds(tookMs) })}`;
+function renderCase({ name, tookMs, element, type, message, body }: Case, classname: string): string {
+  const start = `    <testcase${xmlAttributes({ name: toXmlToken(name) || '-', classname, time: formatSeconds(tookMs) })}`;
   if (!element) return `${start}/>`;
-  return `${start}>\n      <${element}${xmlAttributes({ type, message })}>${content(body)}</${element}>\n    </testcase>`;
+  return `${start}>\n      <${element}${xmlAttributes({ type, message })}>${renderContent(body)}</${element}>\n    </testcase>`;
 }
 
 function xmlAttributes(attributes: Readonly<Record<string, string | number>>): string {
@@ -134,16 +136,16 @@ function xmlAttributes(attributes: Readonly<Record<string, string | number>>): s
  * Joins lines into the escaped text of an XML element. It drops duplicates, because several fields of a report often
  * hold the same message.
  */
-function content(lines: readonly string[]): string {
+function renderContent(lines: readonly string[]): string {
   const all = lines.flatMap(line => line.split('\n')).filter(line => line !== '');
   return Array.from(new Set(all), escapeXml).join('\n');
 }
 
 /** Trims a name and collapses its blanks, as the JUnit XML schemas demand for host names and test names. */
-function token(text: string): string {
+function toXmlToken(text: string): string {
   return safeLine(text).trim().replace(/ +/g, ' ');
 }
 
-function seconds(duration: Milliseconds): string {
+function formatSeconds(duration: Milliseconds): string {
   return (Math.max(0, duration) / 1000).toFixed(3);
 }

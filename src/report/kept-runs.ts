@@ -15,11 +15,11 @@ export interface KeptRun {
 }
 
 /** A user names a boot by its offset, or by the beginning of its id. */
-export type BootName = { readonly offset: number } | { readonly prefix: string };
+type BootSelector = { readonly offset: number } | { readonly prefix: string };
 
 /** Gives each boot its offset. `records` must have the newest boot first. */
 export function numberBoots(records: readonly BootRecord[], currentBootId: string): KeptBoot[] {
-  const isCurrent = ({ bootId }: BootRecord) => plain(bootId) === plain(currentBootId);
+  const isCurrent = ({ bootId }: BootRecord) => normalizeBootId(bootId) === normalizeBootId(currentBootId);
   const earlier = records.filter(record => !isCurrent(record));
   return [
     ...records.filter(isCurrent).map(({ bootId, runs }) => ({ offset: 0, bootId, runs })),
@@ -28,17 +28,17 @@ export function numberBoots(records: readonly BootRecord[], currentBootId: strin
 }
 
 /** Parses the name of a boot. Returns undefined if the text is neither an offset nor the beginning of an id. */
-export function readBootName(text: string): BootName | undefined {
+export function readBootName(text: string): BootSelector | undefined {
   if (/^(-\d{1,9}|[-+]?0)$/.test(text)) return { offset: Number(text) };
-  const prefix = plain(text);
+  const prefix = normalizeBootId(text);
   return /^[0-9a-f]{4,32}$/.test(prefix) ? { prefix } : undefined;
 }
 
 /** Returns the stored boots that fit the name. The beginning of an id may fit several. */
-export function findBoots(boots: readonly KeptBoot[], name: BootName): KeptBoot[] {
+export function findBoots(boots: readonly KeptBoot[], name: BootSelector): KeptBoot[] {
   // The offset -0 means the same as 0.
   if ('offset' in name) return boots.filter(({ offset }) => offset - name.offset === 0);
-  return boots.filter(({ bootId }) => plain(bootId).startsWith(name.prefix));
+  return boots.filter(({ bootId }) => normalizeBootId(bootId).startsWith(name.prefix));
 }
 
 export function runsOf({ offset, bootId, runs }: KeptBoot): KeptRun[] {
@@ -56,6 +56,6 @@ export function shortId(bootId: string): string {
 }
 
 /** Normalises a boot id, because ids are written both with and without dashes. */
-function plain(bootId: string): string {
+function normalizeBootId(bootId: string): string {
   return bootId.replaceAll('-', '').toLowerCase();
 }

@@ -17,7 +17,7 @@ export function between(from: Milliseconds | null, to: Milliseconds | null): Mil
 }
 
 /** A wait that is shorter than this is too short to report. */
-const shortest: Milliseconds = 100;
+const minWaitMs: Milliseconds = 100;
 
 /**
  * Returns the prerequisite that kept the run waiting longest. Returns undefined if none did, or if the run waited
@@ -26,11 +26,11 @@ const shortest: Milliseconds = 100;
 export function longestWait(report: Report): ReportedPrerequisite | undefined {
   // If required prerequisites were late or broken, the longest wait is chosen among them alone. They ended the run,
   // whereas the other unmet ones might still have been met.
-  const decisive = report.prerequisites.filter(one => one.required && (one.state === 'late' || one.state === 'broken'));
-  const least = (decisive.length > 0 ? undefined : queueWait(report)) ?? shortest;
+  const decisive = report.prerequisites.filter(row => row.required && (row.state === 'late' || row.state === 'broken'));
+  const thresholdMs = (decisive.length > 0 ? undefined : queueWait(report)) ?? minWaitMs;
   return (decisive.length > 0 ? decisive : report.prerequisites)
-    .filter(({ waitedMs }) => waitedMs >= least)
-    .sort((one, other) => other.waitedMs - one.waitedMs)[0];
+    .filter(({ waitedMs }) => waitedMs >= thresholdMs)
+    .sort((a, b) => b.waitedMs - a.waitedMs)[0];
 }
 
 /**
@@ -38,7 +38,7 @@ export function longestWait(report: Report): ReportedPrerequisite | undefined {
  * negligible.
  */
 export function queueWait(report: Report): Milliseconds | undefined {
-  return longestOf(criticalChain(report)).find(({ kind, took }) => kind === 'queue' && took >= shortest)?.took;
+  return longestOf(criticalChain(report)).find(({ kind, took }) => kind === 'queue' && took >= minWaitMs)?.took;
 }
 
 /** True if muster asked systemd to start a service, and false if it found everything running. */
@@ -60,7 +60,7 @@ export interface Settled {
 }
 
 /** Describes the wait for corosync's prerequisites. `requiredAt` is the time at which all required ones were met. */
-interface GateWait {
+interface PrerequisiteWaitSummary {
   readonly requiredAt: Milliseconds;
   /** The optional prerequisites that took longer than the required ones. `more` says how much longer. */
   readonly optional: readonly string[];
@@ -72,16 +72,16 @@ interface GateWait {
  * Computes when the required prerequisites were all met, and how much longer the optional ones took. Returns undefined
  * if a required one is neither met nor skipped.
  */
-export function gateWait(all: readonly Settled[]): GateWait | undefined {
-  if (all.some(({ required, met, skipped }) => required && !met && !skipped)) return undefined;
+export function gateWait(results: readonly Settled[]): PrerequisiteWaitSummary | undefined {
+  if (results.some(({ required, met, skipped }) => required && !met && !skipped)) return undefined;
 
-  const requiredAt = Math.max(0, ...all.flatMap(({ required, at }) => (required ? at : [])));
-  const optional = all.filter(({ required, skipped, at }) => !required && !skipped && at - requiredAt >= shortest);
+  const requiredAt = Math.max(0, ...results.flatMap(({ required, at }) => (required ? at : [])));
+  const optional = results.filter(({ required, skipped, at }) => !required && !skipped && at - requiredAt >= minWaitMs);
   return {
     requiredAt,
     optional: optional.map(({ name }) => name),
     more: Math.max(0, ...optional.map(({ at }) => at - requiredAt)),
-    missing: all.filter(({ met }) => !met).map(({ name }) => name),
+    missing: results.filter(({ met }) => !met).map(({ name }) => name),
   };
 }
 
@@ -89,7 +89,7 @@ export function gateWait(all: readonly Settled[]): GateWait | undefined {
  * Sums up a run's wait for corosync's prerequisites. Returns undefined if the run never got as far as starting
  * corosync.
  */
-export function gateWaitOf(report: Report): GateWait | undefined {
+export function gateWaitOf(report: Report): PrerequisiteWaitSummary | undefined {
   const settled = settledAtGate(report);
   return settled && gateWait(settled);
 }
@@ -101,9 +101,9 @@ export function gateWaitOf(report: Report): GateWait | undefined {
 export function settledAtGate({ prerequisites, gateMs, events }: Report): Settled[] | undefined {
   if (gateMs === null) return undefined;
 
-  const gate = events.findLastIndex(({ type }) => type === 'gate-passed');
+  const startAllowedIndex = events.findLastIndex(({ type }) => type === 'gate-passed');
   const settledBy = new Map<string, RunEvent>();
-  for (const event of events.slice(0, gate)) {
+  for (const event of events.slice(0, startAllowedIndex)) {
     if (event.type === 'prerequisite-lost') settledBy.delete(event.name);
     else if ('name' in event && /^prerequisite-(met|late|broken|skipped)$/.test(event.type))
       settledBy.set(event.name, event);

@@ -13,48 +13,55 @@ import { isForCorosync } from './phrases/phase.ts';
  * `prerequisite NAME`, `service UNIT` and `gate`, the point at which all of corosync's prerequisites are met.
  */
 export function planDot({ prerequisites, services, deadline, longest }: Plan, findings: readonly Finding[]): string {
-  const prerequisite = (name: string) => quoted(`prerequisite ${name}`);
-  const service = (unit: string) => quoted(`service ${unit}`);
-  const node = (one: PlannedPrerequisite) => {
-    const isNeeded = isForCorosync(one) || services.some(each => each.required && one.requiredBy.includes(each.unit));
-    const limit = limitOf({ ...one, required: one.required && isNeeded }, deadline);
-    const text = label(one.name, textOf(one), ...present(flagsOf(one, deadline).join(', ')), limit);
-    return `${prerequisite(one.name)} [label=${text}${one.required ? '' : ', style=dashed'}];`;
+  const prerequisiteId = (name: string) => quoteId(`prerequisite ${name}`);
+  const serviceId = (unit: string) => quoteId(`service ${unit}`);
+  const formatNode = (planned: PlannedPrerequisite) => {
+    const isNeeded =
+      isForCorosync(planned) ||
+      services.some(dependent => dependent.required && planned.requiredBy.includes(dependent.unit));
+    const limit = limitOf({ ...planned, required: planned.required && isNeeded }, deadline);
+    const text = formatLabel(planned.name, textOf(planned), ...present(flagsOf(planned, deadline).join(', ')), limit);
+    return `${prerequisiteId(planned.name)} [label=${text}${planned.required ? '' : ', style=dashed'}];`;
   };
 
-  const atTheGate = prerequisites.filter(isForCorosync);
-  const waitedFor = new Set(atTheGate.flatMap(({ after }) => after));
-  const order = services.map(({ unit }) => service(unit));
+  const beforeCorosync = prerequisites.filter(isForCorosync);
+  const waitedFor = new Set(beforeCorosync.flatMap(({ after }) => after));
+  const order = services.map(({ unit }) => serviceId(unit));
   const counts = bySeverity(findings).flatMap(([severity, { length }]) => (length > 0 ? count(length, severity) : []));
   const found = counts.length === 0 ? 'No findings' : `Findings: ${counts.join(', ')} (muster plan)`;
 
   const lines = [
     'rankdir=LR;',
-    `label=${label(`By hand, ${longestWords(longest)}`, found)};`,
+    `label=${formatLabel(`By hand, ${longestWords(longest)}`, found)};`,
     'fontname="sans-serif"; node [shape=box, fontname="sans-serif"]; edge [fontname="sans-serif"];',
     'subgraph cluster_prerequisites {',
-    `  label=${label('Wait for all of these', byHand(deadline))}; style=rounded;`,
-    ...atTheGate.map(one => `  ${node(one)}`),
+    `  label=${formatLabel('Wait for all of these', byHand(deadline))}; style=rounded;`,
+    ...beforeCorosync.map(planned => `  ${formatNode(planned)}`),
     '}',
     'gate [shape=diamond, label="all are met together"];',
-    ...prerequisites.filter(one => !isForCorosync(one)).map(node),
-    ...services.map(one => `${service(one.unit)} [shape=component, label=${label(one.unit, ...startPhrases(one))}];`),
-    ...prerequisites.flatMap(one => one.after.map(before => `${prerequisite(before)} -> ${prerequisite(one.name)};`)),
-    ...atTheGate.flatMap(({ name }) => (waitedFor.has(name) ? [] : `${prerequisite(name)} -> gate;`)),
+    ...prerequisites.filter(planned => !isForCorosync(planned)).map(formatNode),
+    ...services.map(
+      planned =>
+        `${serviceId(planned.unit)} [shape=component, label=${formatLabel(planned.unit, ...startPhrases(planned))}];`,
+    ),
+    ...prerequisites.flatMap(planned =>
+      planned.after.map(before => `${prerequisiteId(before)} -> ${prerequisiteId(planned.name)};`),
+    ),
+    ...beforeCorosync.flatMap(({ name }) => (waitedFor.has(name) ? [] : `${prerequisiteId(name)} -> gate;`)),
     ...order.map((to, i) => `${order[i - 1] ?? 'gate'} -> ${to}${i === 0 ? '' : ' [penwidth=2]'};`),
     ...services.flatMap(({ unit, requires }) =>
-      requires.map(name => `${prerequisite(name)} -> ${service(unit)} [label="requires"];`),
+      requires.map(name => `${prerequisiteId(name)} -> ${serviceId(unit)} [label="requires"];`),
     ),
   ];
   return `digraph muster {\n${lines.map(line => `  ${line}\n`).join('')}}\n`;
 }
 
 /** Graphviz labels wrap at this many columns, which is the longest allowed name of a prerequisite. */
-const widest = 64;
+const maxLabelColumns = 64;
 
 /** Wraps and escapes the lines of a label. In a label, `&` begins an entity and a backslash begins an escape. */
-function label(...lines: readonly string[]): string {
-  const wrapped = lines.flatMap(line => wrapWhole(safeLine(line), widest, { utf8: true }));
+function formatLabel(...lines: readonly string[]): string {
+  const wrapped = lines.flatMap(line => wrapWhole(safeLine(line), maxLabelColumns, { utf8: true }));
   const safe = wrapped.map(line => line.replaceAll(/[\\"]/g, '\\$&').replaceAll('&', '&amp;'));
   return `"${safe.join(String.raw`\n`)}"`;
 }
@@ -62,6 +69,6 @@ function label(...lines: readonly string[]): string {
 /**
  * Quotes the name of a node. Graphviz takes a quoted name literally, so only quotes and a final backslash are escaped.
  */
-function quoted(name: string): string {
+function quoteId(name: string): string {
   return `"${safeLine(name).replaceAll(/"|\\$/g, '\\$&')}"`;
 }

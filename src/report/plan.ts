@@ -20,7 +20,8 @@ export function renderPlan(plan: Plan, findings: readonly Finding[], style: Styl
   const { pause, deadline, prerequisites, stopAfterPacemaker } = plan;
   if (pause > 0) page.section('Pause', ` until ${formatDuration(pause)} after the boot, only after a crash or fencing`);
   page.section('Wait', ` for all of these; ${byHand(deadline)}`);
-  if (prerequisites.some(isForCorosync)) addTable(page, treeOf(prerequisites.filter(isForCorosync), deadline, style));
+  if (prerequisites.some(isForCorosync))
+    addTable(page, buildTreeRows(prerequisites.filter(isForCorosync), deadline, style));
   else page.add('  nothing');
 
   addServices(page, plan);
@@ -29,7 +30,7 @@ export function renderPlan(plan: Plan, findings: readonly Finding[], style: Styl
     page.add(...wrap('  ', stopAfterPacemaker.join(', '), style.columns));
   }
 
-  addLongest(page, plan);
+  addWorstCase(page, plan);
   addFindings(page, findings);
   if (findings.length === 0) page.add('', nextBoot?.reasons.length ? 'No other findings' : 'No findings');
   return String(page);
@@ -45,7 +46,7 @@ function addServices(page: Page, plan: Plan): void {
   for (const [index, service] of plan.services.entries()) {
     const [start, ...rest] = startPhrases(service);
     const steps = `${start}${service.ownStartTimeout ? ' (TimeoutStartSec)' : ''}, then ${rest.join('; ')}`;
-    page.say(`  ${index + 1}. ${padEnd(service.unit, units)}  `, requiredText(service, plan) + steps);
+    page.say(`  ${index + 1}. ${padEnd(service.unit, units)}  `, describeRequires(service, plan) + steps);
   }
 }
 
@@ -65,15 +66,20 @@ export function startPhrases({
  * Returns the `waits for …` text of a service that has its own prerequisites. Those that corosync also needs appear by
  * name only, because the plan's table of prerequisites already describes them.
  */
-function requiredText(service: PlannedService, { prerequisites }: Plan): string {
+function describeRequires(service: PlannedService, { prerequisites }: Plan): string {
   const { requires, longestRequired } = service;
   if (requires.length === 0) return '';
   const required = prerequisites.filter(({ name }) => requires.includes(name));
-  const described = required.map(one => {
-    const after = prefixed('after ', one.after.join(', '));
-    return one.name + inBrackets(present(!isForCorosync(one) && checkWords(one), !one.required && 'optional', after));
+  const described = required.map(prerequisite => {
+    const after = prefixed('after ', prerequisite.after.join(', '));
+    return (
+      prerequisite.name +
+      inBrackets(
+        present(!isForCorosync(prerequisite) && checkWords(prerequisite), !prerequisite.required && 'optional', after),
+      )
+    );
   });
-  const isEndless = service.required && required.some(one => one.required);
+  const isEndless = service.required && required.some(prerequisite => prerequisite.required);
   return `waits for ${described.join(' and ')}, ${isEndless ? noLimit : `at most ${formatDuration(longestRequired)}`}; then `;
 }
 
@@ -81,7 +87,7 @@ export function longestWords({ total }: Plan['longest']): string {
   return `muster up ends within ${formatDuration(total)}, even if every step is slow`;
 }
 
-function addLongest(page: Page, { longest, criticalPath, ...plan }: Plan): void {
+function addWorstCase(page: Page, { longest, criticalPath, ...plan }: Plan): void {
   page.section();
   page.say('By hand        ', longestWords(longest), 'By hand');
 
@@ -106,46 +112,54 @@ type Row = Readonly<Record<'label' | 'under' | 'text' | 'flags' | 'limit', strin
  * The tree of prerequisites in `muster plan` is indented by at most this many columns. Below that depth the tree cannot
  * show what a prerequisite waits for, so its row names its `after` list.
  */
-const deepestIndent = 17;
+const maxIndent = 17;
 
 /**
  * Arranges the prerequisites as a tree by their `after` lists. One that comes after several others stands below the one
  * that can take longest, and names the rest.
  */
-function treeOf(prerequisites: readonly PlannedPrerequisite[], deadline: Milliseconds, style: Style): Row[] {
+function buildTreeRows(prerequisites: readonly PlannedPrerequisite[], deadline: Milliseconds, style: Style): Row[] {
   const [fork, corner, trunk] = style.utf8 ? ['├─ ', '└─ ', '│  '] : ['|- ', '`- ', '|  '];
-  const latest = new Map(prerequisites.map(one => [one.name, one.latest]));
-  const latestFirst = (one: string, other: string) => (latest.get(other) ?? 0) - (latest.get(one) ?? 0);
+  const latest = new Map(prerequisites.map(prerequisite => [prerequisite.name, prerequisite.latest]));
+  const latestFirst = (a: string, b: string) => (latest.get(b) ?? 0) - (latest.get(a) ?? 0);
   const below = Map.groupBy(prerequisites, ({ after }) => after.toSorted(latestFirst)[0]);
   const childrenOf = (parent: string | undefined, indent: string, isFlat = false) =>
-    (below.get(parent) ?? []).toReversed().map((one, index) => ({ one, parent, indent, isFlat, isLast: index === 0 }));
+    (below.get(parent) ?? [])
+      .toReversed()
+      .map((prerequisite, index) => ({ prerequisite, parent, indent, isFlat, isLast: index === 0 }));
 
   const rows: Row[] = [];
   // The tree is walked with a stack instead of recursion, because a chain of `after` entries may be long enough to
   // overflow the call stack.
   const stack = childrenOf(undefined, '  ');
   for (let next = stack.pop(); next; next = stack.pop()) {
-    const { one, parent, indent, isFlat, isLast } = next;
+    const { prerequisite, parent, indent, isFlat, isLast } = next;
     const deeper = indent + (isLast ? '   ' : trunk);
-    const others = one.after.filter(name => isFlat || name !== parent).join(', ');
+    const others = prerequisite.after.filter(name => isFlat || name !== parent).join(', ');
     const flags = inBrackets(
-      present(...flagsOf(one, deadline), prefixed(isFlat ? 'after ' : 'also after ', others)),
+      present(...flagsOf(prerequisite, deadline), prefixed(isFlat ? 'after ' : 'also after ', others)),
     ).trimStart();
-    const label = clean(indent + (isLast ? corner : fork) + one.name, style);
+    const label = clean(indent + (isLast ? corner : fork) + prerequisite.name, style);
     rows.push({
       label,
-      under: deeper + (below.has(one.name) ? trunk : ''),
-      text: textOf(one),
+      under: deeper + (below.has(prerequisite.name) ? trunk : ''),
+      text: textOf(prerequisite),
       flags,
-      limit: limitOf(one, deadline),
+      limit: limitOf(prerequisite, deadline),
     });
-    stack.push(...(indent.length < deepestIndent ? childrenOf(one.name, deeper) : childrenOf(one.name, indent, true)));
+    stack.push(
+      ...(indent.length < maxIndent
+        ? childrenOf(prerequisite.name, deeper)
+        : childrenOf(prerequisite.name, indent, true)),
+    );
   }
   return rows;
 }
 
-export function textOf(one: PlannedPrerequisite): string {
-  return one.implicit ? checkWords(one) : described(one.description, checkWords(one));
+export function textOf(prerequisite: PlannedPrerequisite): string {
+  return prerequisite.implicit
+    ? checkWords(prerequisite)
+    : described(prerequisite.description, checkWords(prerequisite));
 }
 
 /** Says how long a boot waits for a prerequisite. Only an optional one has a limit, which is a figure of the file. */
@@ -153,8 +167,8 @@ export function limitOf({ required, timeout = Infinity }: PlannedPrerequisite, d
   return required ? noLimit : `at most ${formatDuration(Math.min(timeout, deadline))}`;
 }
 
-export function flagsOf(one: PlannedPrerequisite, deadline: Milliseconds): string[] {
-  const { required, implicit, stable, timeout = Infinity } = one;
+export function flagsOf(prerequisite: PlannedPrerequisite, deadline: Milliseconds): string[] {
+  const { required, implicit, stable, timeout = Infinity } = prerequisite;
   return present(
     !required && 'optional',
     implicit && 'added by muster',
@@ -164,8 +178,8 @@ export function flagsOf(one: PlannedPrerequisite, deadline: Milliseconds): strin
   );
 }
 
-const widestLabel = 32;
-const leastText = 12;
+const maxLabelWidth = 32;
+const minTextWidth = 12;
 
 /**
  * Prints the tree of prerequisites with columns for name, description and time limit. A name that is too long for its
@@ -176,7 +190,7 @@ function addTable(page: Page, rows: readonly Row[]): void {
   // The column of names is as wide as its widest entry. A name that is too long gets its own line, so only the tree's
   // indent counts for it.
   const labelWidth = Math.max(
-    ...rows.map(({ label, under }) => widthOf(widthOf(label) <= widestLabel ? label : under)),
+    ...rows.map(({ label, under }) => widthOf(widthOf(label) <= maxLabelWidth ? label : under)),
   );
   const wholeWidth = style.columns - labelWidth - 2;
   const textWidth = wholeWidth - Math.max(...rows.map(({ limit }) => limit.length)) - 2;
@@ -184,15 +198,16 @@ function addTable(page: Page, rows: readonly Row[]): void {
 
   for (const { label, under, text, flags, limit } of rows) {
     const whole = page.clean(`${text} ${flags}`);
-    if (textWidth < leastText) {
+    if (textWidth < minTextWidth) {
       // The terminal is too narrow for a table, so the prerequisite's description and time limit go below its name.
-      const room = Math.max(leastText, style.columns - widthOf(under) - 2);
+      const room = Math.max(minTextWidth, style.columns - widthOf(under) - 2);
       page.add(label, ...[whole, limit].flatMap(fact => wrapWhole(fact, room, style)).map(line => `${under}  ${line}`));
       continue;
     }
 
     const below = fit(style.utf8 ? under.trimEnd() : under, labelWidth);
-    const [first = '', ...more] = widthOf(whole) <= textWidth ? [whole] : textLines(text, textWidth, wholeWidth, style);
+    const [first = '', ...more] =
+      widthOf(whole) <= textWidth ? [whole] : wrapDescription(text, textWidth, wholeWidth, style);
     if (whole !== first && flags !== '') more.push(...wrap('', page.clean(flags), wholeWidth));
 
     const isLong = widthOf(label) > labelWidth;
@@ -206,7 +221,7 @@ function addTable(page: Page, rows: readonly Row[]): void {
  * Wraps the description of a prerequisite. The first line is narrower, because the column with the time limit stands
  * beside it.
  */
-function textLines(text: string, firstWidth: number, width: number, style: Style): string[] {
+function wrapDescription(text: string, firstWidth: number, width: number, style: Style): string[] {
   const words = clean(text, style).replaceAll(/ +/g, ' ');
   const [first = ''] = wrapWhole(words, firstWidth, style);
   const rest = words.slice(first.length).trimStart();

@@ -8,27 +8,27 @@ import { logError } from '../lib/debug-log.ts';
 import { redact } from '../lib/redact.ts';
 import type { Files } from '../ports.ts';
 
-const hidden = '(only root can read it)';
+const placeholder = '(only root can read it)';
 const leads = Object.values(logLeads).join('|');
 /** Nothing marks the end of a quotation, so the rest of the text goes too. */
-const quotation = new RegExp(`(${leads}).*`, 's');
-const hasLogs = new RegExp(`"(log|lines)":\\["|"cause":\\{|${leads}`);
+const quotationPattern = new RegExp(`(${leads}).*`, 's');
+const logContentPattern = new RegExp(`"(log|lines)":\\["|"cause":\\{|${leads}`);
 
 /** Returns a function that removes from a text what it quotes of these logs, or of any other. */
 export function logRemover(logs: readonly (readonly string[])[]): (text: string) => string {
-  const words = new Set(logs.flatMap(quotableWords).flatMap(one => [one, redact(one)]));
-  const longestFirst = [...words].filter(one => one !== '').sort((one, other) => other.length - one.length);
+  const phrases = new Set(logs.flatMap(quotableWords).flatMap(phrase => [phrase, redact(phrase)]));
+  const longestFirst = [...phrases].filter(phrase => phrase !== '').sort((a, b) => b.length - a.length);
   return text =>
     longestFirst
-      .reduce((rest, one) => rest.replaceAll(`: ${one}`, `: ${hidden}`), text)
-      .replace(quotation, `$1${hidden}`);
+      .reduce((rest, phrase) => rest.replaceAll(`: ${phrase}`, `: ${placeholder}`), text)
+      .replace(quotationPattern, `$1${placeholder}`);
 }
 
 /** The JSON may hold runs of other versions, so this relies on nothing but the names of keys. */
-function withoutLogs(json: string): string {
+function removeLogs(json: string): string {
   const logs: string[][] = [];
   const stripped: unknown = JSON.parse(json, function (this: object, key, value: unknown) {
-    if (key === 'seen' && 'why' in this) return hidden;
+    if (key === 'seen' && 'why' in this) return placeholder;
     if (!['log', 'lines'].includes(key) || !Array.isArray(value)) return value;
     logs.push(value.filter(line => typeof line === 'string'));
     return [];
@@ -42,24 +42,24 @@ export function privatePathOf(path: string): string {
 }
 
 /** The private file names the public one by its digest, so a reader never takes an outdated one. */
-const headOf = (open: string): string => `{"public":"${hash('sha256', open)}","whole":`;
+const formatPrivateHeader = (publicJson: string): string => `{"public":"${hash('sha256', publicJson)}","whole":`;
 
 export async function writeReports(files: Pick<Files, 'write'>, path: string, document: object): Promise<void> {
-  const whole = `${JSON.stringify(document)}\n`;
-  if (!hasLogs.test(whole)) return files.write(path, whole);
+  const fullJson = `${JSON.stringify(document)}\n`;
+  if (!logContentPattern.test(fullJson)) return files.write(path, fullJson);
 
-  const open = withoutLogs(whole);
+  const publicJson = removeLogs(fullJson);
   // On a disk that is nearly full, the report matters more than its log lines.
-  await files.write(privatePathOf(path), `${headOf(open)}${whole}}`, 0o600).catch(logError);
-  await files.write(path, open);
+  await files.write(privatePathOf(path), `${formatPrivateHeader(publicJson)}${fullJson}}`, 0o600).catch(logError);
+  await files.write(path, publicJson);
 }
 
 /** Returns the JSON of a file of `writeReports`, with its log lines if this user may read them. */
 export async function readReports(files: Pick<Files, 'read'>, path: string): Promise<string | undefined> {
-  const open = await files.read(path, Infinity);
-  if (open === undefined) return undefined;
+  const publicJson = await files.read(path, Infinity);
+  if (publicJson === undefined) return undefined;
   const copy = await files.read(privatePathOf(path), Infinity).catch(logError);
-  if (copy === undefined || !copy.endsWith('\n}')) return open;
-  const head = headOf(open);
-  return copy.startsWith(head) ? copy.slice(head.length, -1) : open;
+  if (copy === undefined || !copy.endsWith('\n}')) return publicJson;
+  const head = formatPrivateHeader(publicJson);
+  return copy.startsWith(head) ? copy.slice(head.length, -1) : publicJson;
 }

@@ -13,7 +13,7 @@ import { bySeverity, outcomeMeaning } from './phrases/outcome.ts';
 import { isUnseen } from './phrases/phase.ts';
 
 /** The help text of each metric, in the order of the output. */
-const helps = {
+const helpTexts = {
   run_info: 'The last run of muster: its version, and whether muster.service ran it (boot) or a person did (manual).',
   run_outcome: 'How the run ended: 1 for its outcome, 0 for all others.',
   run_exit_code: 'Exit status of the run.',
@@ -46,16 +46,16 @@ const helps = {
 
 /** One value of a metric. Null and NaN mean that the value is unknown, and such a sample is left out. */
 export type Sample = readonly [
-  name: keyof typeof helps,
+  name: keyof typeof helpTexts,
   value: number | boolean | null,
   labels?: Record<string, string>,
 ];
 
 export function renderPrometheus(report: Report): string {
-  return exposition(samplesOf(report));
+  return exposition(listSamples(report));
 }
 
-function* samplesOf(report: Report): Iterable<Sample> {
+function* listSamples(report: Report): Iterable<Sample> {
   const seconds = (duration: Milliseconds | null) => (duration === null ? null : Number((duration / 1000).toFixed(6)));
   const started = millisecondsOf(report.startedAt);
 
@@ -70,11 +70,11 @@ function* samplesOf(report: Report): Iterable<Sample> {
   yield ['run_ready_seconds', seconds(readyAfter(report))];
   yield ['boot_duration_seconds', seconds(bootOf(report)?.tookMs ?? null)];
 
-  for (const one of report.prerequisites) {
-    const labels = { name: one.name, kind: one.kind, required: String(one.required) };
-    if (!isUnseen(one)) yield ['prerequisite_met', one.state === 'met', labels];
-    if (one.watchedMs !== null) yield ['prerequisite_wait_seconds', seconds(one.waitedMs), labels];
-    yield ['prerequisite_losses', one.lost, labels];
+  for (const prerequisite of report.prerequisites) {
+    const labels = { name: prerequisite.name, kind: prerequisite.kind, required: String(prerequisite.required) };
+    if (!isUnseen(prerequisite)) yield ['prerequisite_met', prerequisite.state === 'met', labels];
+    if (prerequisite.watchedMs !== null) yield ['prerequisite_wait_seconds', seconds(prerequisite.waitedMs), labels];
+    yield ['prerequisite_losses', prerequisite.lost, labels];
   }
 
   for (const { unit, state, attempts, requestedMs, activeMs, readyMs } of report.services) {
@@ -90,9 +90,9 @@ function* samplesOf(report: Report): Iterable<Sample> {
 
 export function exposition(samples: Iterable<Sample>): string {
   const known = [...samples].filter(([, value]) => value !== null && !Number.isNaN(value));
-  const gauges = Object.entries(helps).map(([name, help]) => {
+  const gauges = Object.entries(helpTexts).map(([name, help]) => {
     // The map keeps one sample for each set of labels, because a duplicate would make the whole metrics file invalid.
-    const own = new Map(known.filter(([of]) => of === name).map(([, value, labels]) => [labelSet(labels), value]));
+    const own = new Map(known.filter(([of]) => of === name).map(([, value, labels]) => [formatLabels(labels), value]));
     const lines = Array.from(own, ([labels, value]) => `muster_${name}${labels} ${Number(value)}\n`);
     // A metric without samples gets no HELP and TYPE lines, because they would announce a metric that is not there.
     return prefixed(`# HELP muster_${name} ${help}\n# TYPE muster_${name} gauge\n`, lines.join(''));
@@ -100,7 +100,7 @@ export function exposition(samples: Iterable<Sample>): string {
   return gauges.join('');
 }
 
-function labelSet(labels: Record<string, string> = {}): string {
+function formatLabels(labels: Record<string, string> = {}): string {
   const pairs = Object.entries(labels).map(([name, text]) => `${name}="${safeLine(text).replace(/[\\"]/g, '\\$&')}"`);
   return pairs.length > 0 ? `{${pairs.join(',')}}` : '';
 }

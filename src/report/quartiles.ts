@@ -9,7 +9,7 @@ export interface Quartiles {
 
 /** Computes the quartiles by interpolating between values. Returns undefined if there are no values. */
 export function quartilesOf(values: readonly number[]): Quartiles | undefined {
-  const sorted = values.toSorted((one, other) => one - other);
+  const sorted = values.toSorted((a, b) => a - b);
   const at = (part: number) => {
     const place = (sorted.length - 1) * part;
     const below = sorted[Math.floor(place)] ?? NaN;

@@ -90,9 +90,9 @@ export type RecordedEvent = z.infer<typeof eventSchema> & Moment;
  */
 export function recordedEvents({ events, durationMs }: Report): RecordedEvent[] {
   let at: Milliseconds = 0;
-  const known = events.flatMap(each => eventSchema.safeParse(each).data ?? []);
-  return known.map((each, index) => {
-    at = Math.min(Math.max(at, each.at), durationMs);
-    return { ...each, at, index };
+  const known = events.flatMap(recorded => eventSchema.safeParse(recorded).data ?? []);
+  return known.map((recorded, index) => {
+    at = Math.min(Math.max(at, recorded.at), durationMs);
+    return { ...recorded, at, index };
   });
 }

@@ -14,10 +14,10 @@ import { describeStart, outcomeWords, paintOutcome } from './phrases/outcome.ts'
 
 /** Builds the JSON of a comparison. Keys may be added, but never renamed or removed. Times are milliseconds. */
 export function comparisonDocument(ofRuns: Comparison, ofBoots?: Comparison) {
-  return { schema: 'muster.comparison/1', ...keysOf(ofRuns), wholeBoots: ofBoots ? keysOf(ofBoots) : null };
+  return { schema: 'muster.comparison/1', ...toJsonFields(ofRuns), wholeBoots: ofBoots ? toJsonFields(ofBoots) : null };
 }
 
-function keysOf({ run, against, leftOut, measures, differences, outcomes, outlier }: Comparison) {
+function toJsonFields({ run, against, leftOut, measures, differences, outcomes, outlier }: Comparison) {
   return {
     run: reference(run),
     against: against.map(reference),
@@ -34,17 +34,17 @@ function keysOf({ run, against, leftOut, measures, differences, outcomes, outlie
 
 export function renderComparison(comparison: Comparison, options: TextOptions): string {
   const page = new Page(options);
-  const many = comparison.against.length > 1;
+  const isAgainstMany = comparison.against.length > 1;
   const rows = comparison.measures.filter(({ phase }) => phase !== 'ready');
-  const of = (...changes: Compared['change'][]) => rows.filter(({ change }) => changes.includes(change));
+  const withChange = (...changes: Compared['change'][]) => rows.filter(({ change }) => changes.includes(change));
   const size = ({ took, usual }: Compared) => Math.abs((took ?? 0) - (usual ?? 0));
-  const biggestFirst = (one: Compared, other: Compared) => size(other) - size(one);
+  const biggestFirst = (a: Compared, b: Compared) => size(b) - size(a);
 
   addHead(page, comparison);
-  addTable(page, 'Slower', of('slower').sort(biggestFirst), many);
-  addTable(page, 'Faster', of('faster').sort(biggestFirst), many);
-  const same = of('same').length;
-  if (options.all) addTable(page, 'As usual', of('same', null), many);
+  addTable(page, 'Slower', withChange('slower').sort(biggestFirst), isAgainstMany);
+  addTable(page, 'Faster', withChange('faster').sort(biggestFirst), isAgainstMany);
+  const same = withChange('same').length;
+  if (options.all) addTable(page, 'As usual', withChange('same', null), isAgainstMany);
   else if (same > 0) page.add('', `No notable difference: ${count(same, 'time')} (-v lists them)`);
 
   const all = differencesOf(comparison.run.report, comparison.against[0].report, inWords);
@@ -72,10 +72,10 @@ function addHead(page: Page, comparison: Comparison): void {
     paintOutcome(run.report.outcome),
   );
 
-  page.say('  against: ', againstWords(comparison));
+  page.say('  against: ', describeOtherRuns(comparison));
   if (leftOut.length > 0)
     page.say('           ', `not compared: ${count(leftOut.length, 'boot')} with another kind of run`);
-  page.say('  ready:   ', readyWords(comparison));
+  page.say('  ready:   ', describeTimeUntilReady(comparison));
   const report: ShownReport = run.report;
   const waited = report.boot && bootLines(report.boot).Waited;
   if (waited) page.say('  waited:  ', waited);
@@ -88,7 +88,7 @@ function describeRun({ boot, number, report }: KeptRun): string {
   return `${run}${describeBoot(boot)} (${shortId(boot.bootId)}), ${describeStart(report)}`;
 }
 
-function againstWords({ against: [newest, ...older], outcomes }: Comparison): string {
+function describeOtherRuns({ against: [newest, ...older], outcomes }: Comparison): string {
   const oldest = older.at(-1);
   if (!oldest) return `${describeRun(newest)}: ${outcomeWords(newest.report)}`;
   const ended = Object.entries(outcomes).map(
@@ -97,36 +97,37 @@ function againstWords({ against: [newest, ...older], outcomes }: Comparison): st
   return `${older.length + 1} boots, ${oldest.boot.offset} to ${newest.boot.offset}: ${ended.join(', ')}`;
 }
 
-function readyWords({ measures, against, outlier }: Comparison): string {
+function describeTimeUntilReady({ measures, against, outlier }: Comparison): string {
   const ready = measures.find(({ phase }) => phase === 'ready');
   const { took = null, usual = null, quartiles, change } = ready ?? {};
-  const many = against.length > 1;
+  const isAgainstMany = against.length > 1;
   const when = (time: Milliseconds | null) => timed('after ', time) || 'never';
-  const half = many && quartiles ? ` (half of them ${timeCell(quartiles.lower)} to ${timeCell(quartiles.upper)})` : '';
-  const both = `${when(took)}, ${many ? 'usually' : 'before'} ${when(usual)}${half}`;
+  const half =
+    isAgainstMany && quartiles ? ` (half of them ${timeCell(quartiles.lower)} to ${timeCell(quartiles.upper)})` : '';
+  const both = `${when(took)}, ${isAgainstMany ? 'usually' : 'before'} ${when(usual)}${half}`;
 
   if (took === null || usual === null || !change) return both;
   if (change === 'same') return `${both}: no notable difference`;
   return `${both}: ${formatDuration(Math.abs(took - usual))} ${change}${outlier ? ' than usual' : ''}`;
 }
 
-const phaseWords = { ready: 'ready', gate: 'wait', wait: 'wait', start: 'start', verify: 'to ready' };
+const phaseLabels = { ready: 'ready', gate: 'wait', wait: 'wait', start: 'start', verify: 'to ready' };
 
-function addTable(page: Page, title: string, rows: readonly Compared[], many: boolean): void {
+function addTable(page: Page, title: string, rows: readonly Compared[], isAgainstMany: boolean): void {
   if (rows.length === 0) return;
   const label = (name: string) => cut(page.clean(name || 'all prerequisites'), 24, page.style);
   const names = Math.max(...rows.map(({ name }) => widthOf(label(name))));
   const columns = (cells: readonly string[]) => cells.map(cell => cell.padStart(10)).join('');
-  const head = many ? ['usual', 'half from', 'to', 'now'] : ['before', 'now', 'change'];
+  const head = isAgainstMany ? ['usual', 'half from', 'to', 'now'] : ['before', 'now', 'change'];
 
   page.section(title, ' '.repeat(names + 12 - title.length) + columns(head));
   for (const { name, phase, took, usual, quartiles } of rows) {
-    const cells = (many ? [usual, quartiles?.lower, quartiles?.upper, took] : [usual, took]).map(timeCell);
-    if (!many) cells.push(took === null || usual === null ? '-' : signed(took - usual));
-    page.add(`  ${padEnd(label(name), names)}  ${phaseWords[phase].padEnd(8)}${columns(cells)}`);
+    const cells = (isAgainstMany ? [usual, quartiles?.lower, quartiles?.upper, took] : [usual, took]).map(timeCell);
+    if (!isAgainstMany) cells.push(took === null || usual === null ? '-' : formatSignedDuration(took - usual));
+    page.add(`  ${padEnd(label(name), names)}  ${phaseLabels[phase].padEnd(8)}${columns(cells)}`);
   }
 }
 
-function signed(duration: Milliseconds): string {
+function formatSignedDuration(duration: Milliseconds): string {
   return Math.abs(duration) < 1 ? '0' : timed(duration < 0 ? '-' : '+', Math.abs(duration));
 }

@@ -154,7 +154,7 @@ export const reportSchema = z.looseObject({
   trigger: z.enum(['boot', 'manual', 'rehearsal']),
   dryRun: z.boolean(),
   /**
-   * Set if this run is an automatic retry by muster.service: its number, the time tried so far and how the last try
+   * Set if this run is a restart of muster.service: its number, the time spent so far and how the previous invocation
    * ended. It is null for the first run.
    */
   attempt: z._default(z.nullable(z.looseObject({ number, triedMs: number, last: text })), null),

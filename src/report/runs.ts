@@ -11,8 +11,8 @@ import { describeTrigger, outcomeWords, paintOutcome } from './phrases/outcome.t
  * Builds the JSON of `muster report --list`. Keys may be added, but never renamed or removed. Times are milliseconds
  * since the run began.
  */
-export function runsDocument(kept: readonly KeptRun[]) {
-  const runs = kept.map(run => {
+export function runsDocument(storedRuns: readonly KeptRun[]) {
+  const runs = storedRuns.map(run => {
     const { exitCode, reason, durationMs, gateMs } = run.report;
     const longest = longestWait(run.report);
     const wait = longest ? { name: longest.name, state: longest.state, waitedMs: longest.waitedMs } : null;
@@ -26,7 +26,7 @@ export function runsDocument(kept: readonly KeptRun[]) {
  * The least width of the "Longest wait" column of `muster report --list`. With less room, the runs are not printed as a
  * table. A terminal of 80 columns always has enough.
  */
-const leastWait = 10;
+const minWaitColumnWidth = 10;
 /**
  * The indexes of the columns Boot, Run and Ready of `muster report --list`, which hold numbers and are aligned to the
  * right.
@@ -35,7 +35,7 @@ const numberColumns = [0, 2, 6];
 
 export function renderRuns(runs: readonly KeptRun[], style: Style): string {
   const page = new Page(style);
-  const zone = commonZone(runs);
+  const zone = findCommonZone(runs);
   const head = ['Boot', 'Id', 'Run', zone ? `Started (${zone})` : 'Started', 'By', 'Outcome', 'Ready'];
   const rows = runs.map(({ boot, number, report }) => {
     const names = [String(boot.offset), page.clean(shortId(boot.bootId)), String(number)];
@@ -49,7 +49,7 @@ export function renderRuns(runs: readonly KeptRun[], style: Style): string {
   const line = (cells: readonly string[]) =>
     cells.map((cell, i) => (numberColumns.includes(i) ? padStart : padEnd)(cell, widths[i] ?? 0)).join('  ');
   const room = style.columns - widthOf(line(head)) - 2;
-  const isTable = room >= leastWait;
+  const isTable = room >= minWaitColumnWidth;
 
   if (isTable) page.section(`${line(head)}  ${room < 'Longest wait'.length ? 'Waited for' : 'Longest wait'}`);
   for (const { report, names, started, word, cells } of rows) {
@@ -78,7 +78,7 @@ function describeWait(page: Page, report: Report, columns: number): string {
 }
 
 /** Returns the time zone that all runs share, such as `+01:00` or `UTC`. Returns undefined if they differ. */
-function commonZone(runs: readonly KeptRun[]): string | undefined {
+function findCommonZone(runs: readonly KeptRun[]): string | undefined {
   const zones = new Set(runs.map(({ report }) => /(Z|[+-]\d\d:?\d\d)$/.exec(report.startedAt)?.[0] ?? ''));
   const [zone = ''] = zones;
   return zones.size === 1 && zone !== '' ? zone.replace(/^(Z|\+00:?00)$/, 'UTC') : undefined;

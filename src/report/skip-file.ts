@@ -13,7 +13,7 @@ export interface RunKey {
   readonly startedAt: string;
 }
 
-export type SkipRequest = Known<z.infer<typeof skipSchema>>['requests'][number];
+type SkipRequest = Known<z.infer<typeof skipSchema>>['requests'][number];
 
 const skipSchema = z.looseObject({
   schema: z.literal('muster.skip/1'),

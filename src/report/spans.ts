@@ -25,7 +25,7 @@ export interface Span {
    * What the last check in this period found, or why the period ended. For a prerequisite that was met in the end, it
    * is the reason that kept it unmet longest.
    */
-  readonly words: string;
+  readonly caption: string;
   /** True if the prerequisite was met earlier and then lost. */
   readonly wasLost: boolean;
   /**
@@ -52,8 +52,16 @@ export function spansOf(report: Report): Spans {
   const events = recordedEvents(report);
   const end: Moment = { at: report.durationMs, index: events.length };
   const plans = events.filter(event => event.type === 'run-started' || event.type === 'config-reloaded');
-  const planned = new Map(plans.flatMap(plan => plan.prerequisites).map(each => [each.name, each]));
-  return { planned, events, end, prerequisites: prerequisiteSpans(events, end), services: serviceSpans(events, end) };
+  const planned = new Map(
+    plans.flatMap(plan => plan.prerequisites).map(prerequisite => [prerequisite.name, prerequisite]),
+  );
+  return {
+    planned,
+    events,
+    end,
+    prerequisites: buildPrerequisiteSpans(events, end),
+    services: buildServiceSpans(events, end),
+  };
 }
 
 export function hasFailed({ end }: Span): boolean {
@@ -64,19 +72,19 @@ export function hasFailed({ end }: Span): boolean {
  * Describes a period of waiting or starting together with what muster last saw, as in `not met: connection refused`.
  */
 export function spanWords(span: Span, required = true): string {
-  const { kind, end, attempt, words } = span;
-  if (kind === 'prerequisite') return unmetWords(span, required);
+  const { kind, end, attempt, caption } = span;
+  if (kind === 'prerequisite') return describeUnmetSpan(span, required);
 
-  const seen = prefixed(': ', words);
+  const seen = prefixed(': ', caption);
   if (kind === 'start' && end === 'failed') return `start failed, attempt ${attempt}${seen}`;
   if (kind === 'start') return `${phases.start}${attempt > 1 ? `, attempt ${attempt}` : ''}`;
   if ((kind === 'readiness' || kind === 'lost') && end === 'failed') return `does not work${seen}`;
   return `${kind === 'readiness' && attempt === 0 ? 'already running, being checked' : phases[kind]}${seen}`;
 }
 
-function unmetWords({ end, wasLost, words }: Span, required: boolean): string {
-  const seen = prefixed(': ', words);
-  if (end === 'done') return wasLost ? `lost${seen}` : words || 'first check';
+function describeUnmetSpan({ end, wasLost, caption }: Span, required: boolean): string {
+  const seen = prefixed(': ', caption);
+  if (end === 'done') return wasLost ? `lost${seen}` : caption || 'first check';
 
   const rest = `${required ? '' : ' (optional)'}${seen}`;
   if (end === 'open') return `${wasLost ? 'lost' : phases.prerequisite}${rest}`;
@@ -87,12 +95,12 @@ function unmetWords({ end, wasLost, words }: Span, required: boolean): string {
  * muster normally declares a prerequisite met within this time after a successful check. A longer delay comes from the
  * prerequisite's `stable` setting in muster.yaml, and reports show it as a separate phase.
  */
-const metAtOnce: Milliseconds = 100;
+const minStablePhaseMs: Milliseconds = 100;
 /**
  * A service's start is shown as queued only if it stayed in systemd's queue at least this long. A job that nothing
  * blocks leaves the queue sooner.
  */
-const atOnce: Milliseconds = 50;
+const minQueuedPhaseMs: Milliseconds = 50;
 
 /** A wait or start that has not ended yet. If the last check found the prerequisite met, `metFrom` says since when. */
 type OpenSpan = Omit<Span, 'to' | 'end'> & { readonly metFrom?: Moment | undefined };
@@ -101,13 +109,13 @@ type OpenSpan = Omit<Span, 'to' | 'end'> & { readonly metFrom?: Moment | undefin
  * Collects the phases (spans) of prerequisites or services, in the order in which they end. Beginning a phase ends the
  * previous one of the same prerequisite or unit.
  */
-class Recorder {
+class SpanRecorder {
   readonly open = new Map<string, OpenSpan>();
   readonly #spans: Span[] = [];
 
   begin(name: string, kind: Phase, from: Moment, more?: Partial<OpenSpan>): void {
     this.close(name, from, 'done');
-    this.open.set(name, { kind, name, from, words: '', wasLost: false, attempt: 0, ...more });
+    this.open.set(name, { kind, name, from, caption: '', wasLost: false, attempt: 0, ...more });
   }
 
   change(name: string, change: Partial<OpenSpan>): void {
@@ -115,13 +123,14 @@ class Recorder {
     if (span) this.open.set(name, { ...span, ...change });
   }
 
-  close(name: string, to: Moment, end: Span['end'], words?: string): void {
+  close(name: string, to: Moment, end: Span['end'], caption?: string): void {
     const open = this.open.get(name);
     if (!open) return;
     this.open.delete(name);
-    const { metFrom, ...span } = { ...open, to, end, words: words ?? open.words };
-    if (!metFrom || to.at - metFrom.at < metAtOnce) this.#spans.push(span);
-    else this.#spans.push({ ...span, to: metFrom, end: 'done' }, { ...span, kind: 'stable', from: metFrom, words: '' });
+    const { metFrom, ...span } = { ...open, to, end, caption: caption ?? open.caption };
+    if (!metFrom || to.at - metFrom.at < minStablePhaseMs) this.#spans.push(span);
+    else
+      this.#spans.push({ ...span, to: metFrom, end: 'done' }, { ...span, kind: 'stable', from: metFrom, caption: '' });
   }
 
   finish(end: Moment): Span[] {
@@ -140,31 +149,33 @@ class ReasonTimes {
   /** Adds the time since the last call to the total of the reason for which the prerequisite is currently unmet. */
   count(span: OpenSpan | undefined, until: Milliseconds): void {
     if (!span) return;
-    const wait = this.#waits.get(keyOf(span)) ?? { until: span.from.at, took: new Map<string, Milliseconds>() };
-    if (span.words !== '' && !span.metFrom)
-      wait.took.set(span.words, (wait.took.get(span.words) ?? 0) + until - wait.until);
-    this.#waits.set(keyOf(span), { ...wait, until });
+    const wait = this.#waits.get(getSpanKey(span)) ?? { until: span.from.at, took: new Map<string, Milliseconds>() };
+    if (span.caption !== '' && !span.metFrom)
+      wait.took.set(span.caption, (wait.took.get(span.caption) ?? 0) + until - wait.until);
+    this.#waits.set(getSpanKey(span), { ...wait, until });
   }
 
   longest(span: OpenSpan | undefined): string | undefined {
-    const took = span && this.#waits.get(keyOf(span))?.took;
-    return [...(took ?? [])].sort(([, one], [, other]) => one - other).at(-1)?.[0];
+    const took = span && this.#waits.get(getSpanKey(span))?.took;
+    return [...(took ?? [])].sort(([, a], [, b]) => a - b).at(-1)?.[0];
   }
 }
 
-function keyOf({ from, name }: OpenSpan): string {
+function getSpanKey({ from, name }: OpenSpan): string {
   return `${from.index} ${name}`;
 }
 
 /** Returns the spans in which each prerequisite was unmet while the run waited for it. */
-function prerequisiteSpans(events: readonly RecordedEvent[], end: Moment): Span[] {
-  const waits: Waits = { spans: new Recorder(), met: new Set(), reasons: new ReasonTimes() };
+function buildPrerequisiteSpans(events: readonly RecordedEvent[], end: Moment): Span[] {
+  const waits: Waits = { spans: new SpanRecorder(), met: new Set(), reasons: new ReasonTimes() };
   const { spans, met } = waits;
   let forLaterServices = new Set<string>();
 
   for (const event of events) {
     if (event.type === 'run-started' || event.type === 'config-reloaded')
-      forLaterServices = new Set(event.prerequisites.flatMap(each => (isForCorosync(each) ? [] : each.name)));
+      forLaterServices = new Set(
+        event.prerequisites.flatMap(prerequisite => (isForCorosync(prerequisite) ? [] : prerequisite.name)),
+      );
     if (event.type === 'stack-retry') met.clear();
     // Once the cluster begins to start, the waits for corosync's prerequisites end. Only the waits for prerequisites of
     // later services stay open.
@@ -179,7 +190,7 @@ function prerequisiteSpans(events: readonly RecordedEvent[], end: Moment): Span[
  * The working state while the run's events are read in order and turned into periods in which prerequisites were unmet.
  */
 interface Waits {
-  readonly spans: Recorder;
+  readonly spans: SpanRecorder;
   /** The names of the prerequisites that are met at present. */
   readonly met: Set<string>;
   readonly reasons: ReasonTimes;
@@ -195,7 +206,7 @@ function recordPrerequisite({ spans, met, reasons }: Waits, event: Extract<Recor
       return;
     case 'prerequisite-observed':
       reasons.count(open, event.at);
-      spans.change(name, event.status === 'met' ? { metFrom: event } : { metFrom: undefined, words: event.reason });
+      spans.change(name, event.status === 'met' ? { metFrom: event } : { metFrom: undefined, caption: event.reason });
       return;
     case 'prerequisite-met':
       met.add(name);
@@ -204,7 +215,7 @@ function recordPrerequisite({ spans, met, reasons }: Waits, event: Extract<Recor
       return;
     case 'prerequisite-lost':
       met.delete(name);
-      if (!open) spans.begin(name, 'prerequisite', event, { words: event.reason, wasLost: true });
+      if (!open) spans.begin(name, 'prerequisite', event, { caption: event.reason, wasLost: true });
       return;
     case 'prerequisite-late':
       spans.close(name, event, 'late');
@@ -218,8 +229,8 @@ function recordPrerequisite({ spans, met, reasons }: Waits, event: Extract<Recor
   }
 }
 
-function serviceSpans(events: readonly RecordedEvent[], end: Moment): Span[] {
-  const spans = new Recorder();
+function buildServiceSpans(events: readonly RecordedEvent[], end: Moment): Span[] {
+  const spans = new SpanRecorder();
   const attempts = new Map<string, number>();
   for (const event of events) {
     const unit = 'unit' in event ? event.unit : corosync;
@@ -237,7 +248,7 @@ function serviceSpans(events: readonly RecordedEvent[], end: Moment): Span[] {
 }
 
 /** Records a service's wait for its own prerequisites. */
-function recordWait(spans: Recorder, event: RecordedEvent, unit: string): void {
+function recordWait(spans: SpanRecorder, event: RecordedEvent, unit: string): void {
   if (event.type !== 'service-waiting') return;
   const wasWaiting = spans.open.get(unit)?.kind === 'requires';
   const isWaiting = event.prerequisites.length > 0;
@@ -246,7 +257,7 @@ function recordWait(spans: Recorder, event: RecordedEvent, unit: string): void {
   if (wasWaiting && !isWaiting) spans.close(unit, event, 'done');
 }
 
-function recordStart(spans: Recorder, event: RecordedEvent, unit: string, attempt: number): void {
+function recordStart(spans: SpanRecorder, event: RecordedEvent, unit: string, attempt: number): void {
   const open = spans.open.get(unit);
 
   switch (event.type) {
@@ -254,7 +265,7 @@ function recordStart(spans: Recorder, event: RecordedEvent, unit: string, attemp
       spans.begin(unit, 'start', event, { attempt });
       return;
     case 'service-starting':
-      if (open?.kind !== 'start' || event.at - open.from.at < atOnce) return;
+      if (open?.kind !== 'start' || event.at - open.from.at < minQueuedPhaseMs) return;
       spans.change(unit, { kind: 'queued' });
       spans.begin(unit, 'start', event, { attempt });
       return;
@@ -272,7 +283,7 @@ function recordStart(spans: Recorder, event: RecordedEvent, unit: string, attemp
   }
 }
 
-function recordReadiness(spans: Recorder, event: RecordedEvent, unit: string, attempt: number): void {
+function recordReadiness(spans: SpanRecorder, event: RecordedEvent, unit: string, attempt: number): void {
   const open = spans.open.get(unit);
 
   switch (event.type) {
@@ -285,7 +296,7 @@ function recordReadiness(spans: Recorder, event: RecordedEvent, unit: string, at
     case 'service-observed':
       if (event.status === 'met') return;
       if (!open) spans.begin(unit, 'lost', event, { attempt });
-      spans.change(unit, { words: event.reason });
+      spans.change(unit, { caption: event.reason });
       return;
     case 'service-ready':
       spans.close(unit, event, 'done');
@@ -301,10 +312,10 @@ function recordReadiness(spans: Recorder, event: RecordedEvent, unit: string, at
   }
 }
 
-function recordStop(spans: Recorder, event: RecordedEvent, unit: string): void {
-  const beginStop = (words: string): void => {
+function recordStop(spans: SpanRecorder, event: RecordedEvent, unit: string): void {
+  const beginStop = (caption: string): void => {
     spans.close(unit, event, 'skipped');
-    spans.begin(unit, 'stop', event, { words });
+    spans.begin(unit, 'stop', event, { caption });
   };
 
   switch (event.type) {

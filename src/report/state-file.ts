@@ -17,7 +17,7 @@ import { toReport } from './to-report.ts';
 export const stateFileName = 'state.json';
 
 /** The least time between two writes of /run/muster/state.json. */
-const pause: Milliseconds = 250;
+const minWriteIntervalMs: Milliseconds = 250;
 
 const schema = z.looseObject({
   schema: z.literal('muster.state/1'),
@@ -34,7 +34,7 @@ export function parseState(json: string): StateDocument | undefined {
   return schema.safeParse(parseJson(json)).data;
 }
 
-export interface StateFileOptions {
+interface StateFileOptions {
   readonly files: Pick<Files, 'write'>;
   readonly folder: string;
   readonly clock: Clock;
@@ -43,7 +43,7 @@ export interface StateFileOptions {
   readonly notice: (...message: Message) => void;
 }
 
-export interface StateFile {
+interface StateFileWriter {
   readonly sink: EventSink;
   /** Writes the pending changes to state.json at once. Resolves when the last write has finished. */
   close(): Promise<void>;
@@ -53,16 +53,16 @@ export interface StateFile {
  * Keeps /run/muster/state.json up to date with the run's events. It writes at once when the run starts and ends, and at
  * most four times a second in between. Writes never overlap, and no timer runs while nothing happens.
  */
-export function createStateFile({ files, folder, clock, pid, notice }: StateFileOptions): StateFile {
+export function createStateFile({ files, folder, clock, pid, notice }: StateFileOptions): StateFileWriter {
   let state = initialState;
-  let dirty = false;
+  let isDirty = false;
   let isErrorReported = false;
-  let offset: Milliseconds = 0;
+  let clockOffset: Milliseconds = 0;
   let writing: Promise<void> | undefined;
-  const hurry = new AbortController();
+  const throttle = new AbortController();
 
   const write = async () => {
-    const report = toReport(state, clock.now() - offset);
+    const report = toReport(state, clock.now() - clockOffset);
     if (!report) return;
     const document: StateDocument = { schema: 'muster.state/1', pid, writtenAtMs: clock.now(), report };
     try {
@@ -76,10 +76,10 @@ export function createStateFile({ files, folder, clock, pid, notice }: StateFile
   const writeWhileDirty = async () => {
     // Yielding once lets events that are emitted together go into a single write of state.json.
     await Promise.resolve();
-    while (dirty) {
-      dirty = false;
+    while (isDirty) {
+      isDirty = false;
       await write();
-      if (!hurry.signal.aborted) await clock.sleep(pause, hurry.signal).catch(logError);
+      if (!throttle.signal.aborted) await clock.sleep(minWriteIntervalMs, throttle.signal).catch(logError);
     }
     writing = undefined;
   };
@@ -87,13 +87,13 @@ export function createStateFile({ files, folder, clock, pid, notice }: StateFile
   return {
     sink(event) {
       state = apply(state, event);
-      if (event.type === 'run-started') offset = clock.now() - event.at;
-      if (event.type === 'run-ended') hurry.abort();
-      dirty = true;
+      if (event.type === 'run-started') clockOffset = clock.now() - event.at;
+      if (event.type === 'run-ended') throttle.abort();
+      isDirty = true;
       writing ??= writeWhileDirty();
     },
     async close() {
-      hurry.abort();
+      throttle.abort();
       await writing;
     },
   };

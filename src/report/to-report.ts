@@ -17,7 +17,7 @@ export function toReport(state: RunState, now: Milliseconds = state.at): Report 
   if (!run) return undefined;
 
   const until = end?.at ?? Math.max(now, state.at);
-  const since: Since = at => (at === undefined ? null : round(at - run.at));
+  const toRunTime: ToRunTime = at => (at === undefined ? null : round(at - run.at));
 
   return {
     schema: 'muster.report/1',
@@ -26,7 +26,7 @@ export function toReport(state: RunState, now: Milliseconds = state.at): Report 
     bootId: run.bootId,
     trigger: run.trigger,
     dryRun: run.dryRun,
-    ...placeInBoot(run),
+    ...getBootFields(run),
     startedAt: run.startedAt,
     durationMs: round(until - run.at),
     outcome: end?.outcome ?? null,
@@ -34,10 +34,10 @@ export function toReport(state: RunState, now: Milliseconds = state.at): Report 
     reason: end?.reason ?? describeNow(state),
     advice: end?.advice ?? '',
     deadlineMs: run.deadline,
-    gateMs: since(state.gatePassedAt),
-    prerequisites: state.prerequisites.rows().map(row => reportPrerequisite(row, state, since, until)),
-    cluster: reportCluster(state),
-    services: state.services.rows().map(row => reportService(row, since, end !== undefined)),
+    gateMs: toRunTime(state.gatePassedAt),
+    prerequisites: state.prerequisites.rows().map(row => buildPrerequisiteEntry(row, state, toRunTime, until)),
+    cluster: buildClusterEntry(state),
+    services: state.services.rows().map(row => buildServiceEntry(row, toRunTime, end !== undefined)),
     findings: state.findings,
     diagnosis: state.diagnosis ?? null,
     defects: [],
@@ -54,18 +54,18 @@ export function advanced(report: Report, elapsed: Milliseconds): Report {
   return { ...report, durationMs: report.durationMs + elapsed, prerequisites };
 }
 
-function placeInBoot({ attempt, earlier }: Identity): Pick<Report, 'attempt' | 'earlier'> {
+function getBootFields({ attempt, earlier }: Identity): Pick<Report, 'attempt' | 'earlier'> {
   return { attempt: attempt ?? null, earlier: earlier ?? null };
 }
 
 /** Converts the timestamp of an event to the milliseconds since the start of the run. */
-type Since = (at: Milliseconds | undefined) => Milliseconds | null;
+type ToRunTime = (at: Milliseconds | undefined) => Milliseconds | null;
 
 /** Builds the entry of one prerequisite. `until` is the end of the run, or the present moment. */
-function reportPrerequisite(
+function buildPrerequisiteEntry(
   row: PrerequisiteState,
   state: RunState,
-  since: Since,
+  toRunTime: ToRunTime,
   until: Milliseconds,
 ): ReportedPrerequisite {
   const { planned, observation, status } = row;
@@ -85,8 +85,8 @@ function reportPrerequisite(
     waitedMs: watchedAt === undefined ? 0 : round(Math.max(0, (isUnmet ? waitEndedAt : row.since) - watchedAt)),
     requiredBy: planned.requiredBy,
     timeoutMs: planned.timeout ?? null,
-    watchedMs: since(watchedAt),
-    metMs: status === 'met' ? since(row.metAt) : null,
+    watchedMs: toRunTime(watchedAt),
+    metMs: status === 'met' ? toRunTime(row.metAt) : null,
     seen: observation?.status ?? null,
     detail: detailOf(row, state),
     hint: observation?.hint ?? '',
@@ -94,7 +94,7 @@ function reportPrerequisite(
   };
 }
 
-function reportCluster({ cluster, services }: RunState): ReportedCluster | null {
+function buildClusterEntry({ cluster, services }: RunState): ReportedCluster | null {
   // The report omits the last seen cluster state if corosync has stopped, because this node is part of a quorum only
   // while corosync runs.
   const status = services.get(corosync)?.status;
@@ -103,26 +103,26 @@ function reportCluster({ cluster, services }: RunState): ReportedCluster | null 
   return { quorate, waitForAll, dc, standby, maintenance };
 }
 
-function reportService(row: ServiceState, since: Since, ended: boolean): ReportedService {
+function buildServiceEntry(row: ServiceState, toRunTime: ToRunTime, hasRunEnded: boolean): ReportedService {
   // If muster is told to stop, it does not cancel a start job that it gave systemd. The report says so, because the
   // service may still come up.
-  const isLeftToRun = ended && (row.status === 'requested' || row.status === 'starting');
+  const isLeftToRun = hasRunEnded && (row.status === 'requested' || row.status === 'starting');
   return {
     unit: row.unit,
-    state: serviceState(row),
+    state: toReportedState(row),
     foundActive: row.foundActive,
     attempts: row.attempts.map(({ requestedAt, endedAt, jobResult = null, detail, log }) => {
-      return { requestedMs: since(requestedAt) ?? 0, endedMs: since(endedAt), jobResult, detail, log };
+      return { requestedMs: toRunTime(requestedAt) ?? 0, endedMs: toRunTime(endedAt), jobResult, detail, log };
     }),
-    requestedMs: since(row.requestedAt),
-    activeMs: since(row.activeAt),
-    readyMs: since(row.readyAt),
+    requestedMs: toRunTime(row.requestedAt),
+    activeMs: toRunTime(row.activeAt),
+    readyMs: toRunTime(row.readyAt),
     detail: isLeftToRun ? `requested and not cancelled${prefixed(': ', row.detail)}` : row.detail,
     log: row.log,
   };
 }
 
-function serviceState({ status }: ServiceState): ReportedService['state'] {
+function toReportedState({ status }: ServiceState): ReportedService['state'] {
   if (status === 'active' || status === 'ready' || status === 'failed' || status === 'skipped') return status;
   // A service that muster started and then stopped is reported as `failed`, so that no script takes it for running.
   return status === 'stopping' || status === 'stopped' ? 'failed' : 'pending';

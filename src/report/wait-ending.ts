@@ -24,36 +24,36 @@ export function unmetWhileUp({ prerequisites, events, gateMs }: Report): Reporte
   );
 }
 
-/** The text is empty while the wait goes on, and if a first attempt ended it without anybody's help. */
+/** The text is empty while the wait goes on, and if a first invocation ended it without anybody's help. */
 export function endingOf(report: Report, earlier: BootSoFar | undefined): string {
   const { gateMs, services, prerequisites, events } = report;
   const daemons = services.filter(({ unit }) => clusterDaemons.includes(unit));
   const isStarted = daemons.some(({ foundActive, requestedMs }) => foundActive || requestedMs !== null);
   if (gateMs === null && !isStarted) return '';
 
-  const outside = outsideStartOf(report);
+  const outside = describeOutsideStart(report);
   if (outside !== '') return outside;
   if (prerequisites.some(row => row.required && row.seen !== null && !isSettled(row))) return '';
 
-  const open = earlier?.waits.filter(({ toMs }) => toMs >= earlier.tookMs) ?? [];
+  const ongoingWaits = earlier?.waits.filter(({ toMs }) => toMs >= earlier.tookMs) ?? [];
   // An earlier run has ended the wait, and was killed or stopped afterwards.
-  if (gateMs === null && open.length === 0) return earlier?.endedBy ?? '';
+  if (gateMs === null && ongoingWaits.length === 0) return earlier?.endedBy ?? '';
 
-  const { awaited, edited } = awaitedIn(report, open);
+  const { awaited, edited } = findAwaitedAndEdited(report, ongoingWaits);
   const skips = events.filter(event => event.type === 'prerequisite-skipped');
   const byHand = skips.flatMap(({ name, by, reason }) => (by === undefined ? [] : `${name} was skipped: ${reason}`));
-  const help = clauses(
-    restartOf(report, open),
+  const interventions = clauses(
+    describeManualRestart(report, ongoingWaits),
     ...byHand.slice(0, mostNamed),
     listing('somebody edited the file for', edited),
   );
-  const last = lastToSettle(prerequisites.filter(({ name }) => awaited.has(name)));
-  if (help !== '') return clauses(help, last);
+  const last = describeLastWaitEnd(prerequisites.filter(({ name }) => awaited.has(name)));
+  if (interventions !== '') return clauses(interventions, last);
   if (!earlier) return '';
   return last === '' ? 'muster continued by itself' : `${last}, and muster continued by itself`;
 }
 
-function outsideStartOf(report: Report): string {
+function describeOutsideStart(report: Report): string {
   const when = report.events.find(event => event.type === 'stack-found')?.when;
   const unmet = unmetWhileUp(report).filter(isForCorosync);
   // Reports up to 0.4.0 do not say when the cluster was started.
@@ -66,8 +66,8 @@ function outsideStartOf(report: Report): string {
 }
 
 /** Names the command that began this run, unless the run has only taken over a wait. */
-function restartOf({ trigger, events }: Report, open: readonly BootWait[]): string {
-  const halt = open.find(({ kind }) => kind !== 'prerequisite');
+function describeManualRestart({ trigger, events }: Report, ongoingWaits: readonly BootWait[]): string {
+  const halt = ongoingWaits.find(({ kind }) => kind !== 'prerequisite');
   if (trigger === 'manual') {
     const hasWaited = events.some(event => event.type === 'prerequisite-observed' && event.status !== 'met');
     return halt || !hasWaited ? 'somebody ran muster up' : '';
@@ -79,11 +79,11 @@ function restartOf({ trigger, events }: Report, open: readonly BootWait[]): stri
 }
 
 /** Returns the prerequisites that the run has waited for as they are now, and those that were edited while unmet. */
-function awaitedIn(
+function findAwaitedAndEdited(
   { events, prerequisites }: Report,
-  open: readonly BootWait[],
+  ongoingWaits: readonly BootWait[],
 ): { readonly awaited: ReadonlySet<string>; readonly edited: readonly string[] } {
-  const awaited = new Set(open.filter(({ kind }) => kind === 'prerequisite').map(({ name }) => name));
+  const awaited = new Set(ongoingWaits.filter(({ kind }) => kind === 'prerequisite').map(({ name }) => name));
   const unmet = new Set(awaited);
   const edited = new Set([...awaited].filter(name => !prerequisites.some(row => row.name === name)));
 
@@ -101,7 +101,7 @@ function awaitedIn(
 }
 
 /** Says how the last of these waits has ended. The text is empty if that was a skip. */
-function lastToSettle(awaited: readonly ReportedPrerequisite[]): string {
+function describeLastWaitEnd(awaited: readonly ReportedPrerequisite[]): string {
   const endedAt = Math.max(...awaited.map(settledAt));
   const last = awaited.filter(row => settledAt(row) === endedAt && row.state !== 'skipped');
   const givenUp = last.filter(({ state }) => state !== 'met').map(({ name }) => name);

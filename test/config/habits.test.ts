@@ -7,7 +7,7 @@ import { readConfig, type ReadResult } from '../../src/config/read-config.ts';
 const editorAccepts = new Ajv().compile(fileSchema());
 const whole = (text: string) => `version: 1\n${text}\n`;
 const read = (text: string): ReadResult => readConfig([{ file: 'muster.yaml', text: whole(text) }]);
-const one = (fields: string) => `prerequisites: { a: { ${fields} }, b: { path: /b } }`;
+const withEntry = (fields: string) => `prerequisites: { a: { ${fields} }, b: { path: /b } }`;
 
 test.each([
   ...['90', '"90"', '90sec', '90 seconds', '1min 30s', '1m30s', '1.5 minutes'].map(time => [
@@ -21,15 +21,18 @@ test.each([
   ['stack: { requireQuorum: On }', 'stack: { requireQuorum: true }'],
   ['stopAfterPacemaker: iscsid', 'stopAfterPacemaker: [iscsid.service]'],
   ['services: pacemaker_remote', 'services: [pacemaker_remote]'],
-  [one('unit: x, start: yes, required: no'), one('unit: x, start: true, required: false')],
-  [one('any: [{ path: /a, absent: yes }, { path: /c }]'), one('any: [{ path: /a, absent: true }, { path: /c }]')],
-  [one('path: /a, description: yes'), one('path: /a, description: "yes"')],
-  [one('mount: /a, options: noatime, after: b'), one('mount: /a, options: [noatime], after: [b]')],
-  [one('command: /opt/ready'), one('command: [/opt/ready]')],
-  [one('clock: synchronized'), one('clock: synchronised')],
-  [one('address: 10.77.0.11/24'), one('address: 10.77.0.11')],
-  [one('address: 10.77.0.0/31'), one('address: 10.77.0.0')],
-  [one('address: "fd00::11/64"'), one('address: "fd00::11"')],
+  [withEntry('unit: x, start: yes, required: no'), withEntry('unit: x, start: true, required: false')],
+  [
+    withEntry('any: [{ path: /a, absent: yes }, { path: /c }]'),
+    withEntry('any: [{ path: /a, absent: true }, { path: /c }]'),
+  ],
+  [withEntry('path: /a, description: yes'), withEntry('path: /a, description: "yes"')],
+  [withEntry('mount: /a, options: noatime, after: b'), withEntry('mount: /a, options: [noatime], after: [b]')],
+  [withEntry('command: /opt/ready'), withEntry('command: [/opt/ready]')],
+  [withEntry('clock: synchronized'), withEntry('clock: synchronised')],
+  [withEntry('address: 10.77.0.11/24'), withEntry('address: 10.77.0.11')],
+  [withEntry('address: 10.77.0.0/31'), withEntry('address: 10.77.0.0')],
+  [withEntry('address: "fd00::11/64"'), withEntry('address: "fd00::11"')],
   ['prerequisites: { iscsi: iscsid.service }', 'prerequisites: { iscsi: { unit: iscsid } }'],
   [
     'prerequisites: { both: [a.service, b.mount] }',
@@ -48,7 +51,8 @@ test.each([
 });
 
 test('an alias keeps its meaning where it is text', () => {
-  const [prerequisite] = read(one('path: /a, required: &word no, description: *word')).config?.prerequisites ?? [];
+  const [prerequisite] =
+    read(withEntry('path: /a, required: &word no, description: *word')).config?.prerequisites ?? [];
   expect(prerequisite).toMatchObject({ required: false, description: 'no' });
 });
 
@@ -57,15 +61,15 @@ test.each([
   ['deadline: 1y', 'is not a duration'],
   ['deadline: 5MIN', 'write `5min`'],
   ['publish: maybe', 'must be `true` or `false`'],
-  [one('address: 10.77.0.0/24'), 'is a network'],
-  [one('address: 10.77.0.11/33'), 'wrong prefix length'],
-  [one('tcp: [fd00::12]:3260'), 'put quotes around the address'],
+  [withEntry('address: 10.77.0.0/24'), 'is a network'],
+  [withEntry('address: 10.77.0.11/33'), 'wrong prefix length'],
+  [withEntry('tcp: [fd00::12]:3260'), 'put quotes around the address'],
   [
-    one('path: /a, after: network-online.target'),
+    withEntry('path: /a, after: network-online.target'),
     'add the prerequisite `network-online.target: network-online.target`',
   ],
-  [one('path: /a, after: one other'), 'after: [one, other]'],
-  [one('command: "test -e /a"'), 'there is no shell'],
+  [withEntry('path: /a, after: one other'), 'after: [one, other]'],
+  [withEntry('command: "test -e /a"'), 'there is no shell'],
   ['prerequisites:\n  a:\n    tcp: [fd00::12]:3260', 'put quotes around the address'],
   ['prerequisites: { services: [pcsd.service] }', 'without indentation'],
   ['prerequisites: { after: iscsid.service }', 'must be a mapping'],

@@ -4,31 +4,31 @@ import { printDiagnostics } from '../../src/config/print-diagnostic.ts';
 import { memoryFiles, type MemoryEntry } from './support/memory-files.ts';
 
 const main = '/etc/muster/muster.yaml';
-const dropIns = '/etc/muster/muster.d';
+const fragments = '/etc/muster/muster.d';
 const valid = 'version: 1\n';
 
 describe('which files are read', () => {
-  it('reads the default file and its drop-ins in the order of their names', async () => {
+  it('reads the default file and its fragments in the order of their names', async () => {
     const loaded = await load({
       [main]: { text: valid },
-      [`${dropIns}/20-b.yaml`]: { text: 'deadline: 2min\n' },
-      [`${dropIns}/10-a.yaml`]: { text: 'deadline: 1min\n' },
-      [`${dropIns}/B.yml`]: { text: '' },
+      [`${fragments}/20-b.yaml`]: { text: 'deadline: 2min\n' },
+      [`${fragments}/10-a.yaml`]: { text: 'deadline: 1min\n' },
+      [`${fragments}/B.yml`]: { text: '' },
     });
     expect(loaded.config).toMatchObject({
       deadline: 120_000,
-      sources: [main, `${dropIns}/10-a.yaml`, `${dropIns}/20-b.yaml`, `${dropIns}/B.yml`],
+      sources: [main, `${fragments}/10-a.yaml`, `${fragments}/20-b.yaml`, `${fragments}/B.yml`],
     });
   });
 
   it("leaves out hidden files, editors' leftovers and other suffixes", async () => {
     const names = ['.hidden.yaml', 'a.yaml~', 'a.yaml.dpkg-old', 'README'];
-    const extra = Object.fromEntries(names.map(name => [`${dropIns}/${name}`, { text: '}' }]));
+    const extra = Object.fromEntries(names.map(name => [`${fragments}/${name}`, { text: '}' }]));
     expect((await load({ [main]: { text: valid }, ...extra })).config?.sources).toEqual([main]);
   });
 
-  it('reads a file named by hand without any drop-ins', async () => {
-    const files = { '/root/try.yaml': { text: valid }, [`${dropIns}/a.yaml`]: { text: '}' } };
+  it('reads a file named by hand without any fragments', async () => {
+    const files = { '/root/try.yaml': { text: valid }, [`${fragments}/a.yaml`]: { text: '}' } };
     expect((await load(files, '/root/try.yaml')).config?.sources).toEqual(['/root/try.yaml']);
   });
 });
@@ -97,8 +97,8 @@ describe('a file that cannot be read', () => {
     );
   });
 
-  it('does not pass over the drop-ins when only drop-ins are there', async () => {
-    expect(codes(await load({ [`${dropIns}/a.yaml`]: { text: 'deadline: 1min\n' } }))).toEqual(['unreadable-file']);
+  it('does not pass over the fragments when only fragments are there', async () => {
+    expect(codes(await load({ [`${fragments}/a.yaml`]: { text: 'deadline: 1min\n' } }))).toEqual(['unreadable-file']);
   });
 
   it.each<[string, MemoryEntry, string]>([
@@ -112,21 +112,21 @@ describe('a file that cannot be read', () => {
     ]);
   });
 
-  it('is told when the drop-in folder cannot be listed', async () => {
-    const loaded = await load({ [main]: { text: valid }, [dropIns]: { type: 'directory', error: 'EIO: i/o error' } });
-    expect(loaded.diagnostics).toMatchObject([{ file: dropIns, code: 'unreadable-file' }]);
+  it('is told when the fragment folder cannot be listed', async () => {
+    const loaded = await load({ [main]: { text: valid }, [fragments]: { type: 'directory', error: 'EIO: i/o error' } });
+    expect(loaded.diagnostics).toMatchObject([{ file: fragments, code: 'unreadable-file' }]);
   });
 
   it('is told together with the problems of the others', async () => {
     const loaded = await load({
       [main]: { text: 'version: 1\nfoo: 1\n' },
-      [`${dropIns}/a.yaml`]: { type: 'directory' },
-      [`${dropIns}/b.yaml`]: { text: 'bar: 1\n' },
+      [`${fragments}/a.yaml`]: { type: 'directory' },
+      [`${fragments}/b.yaml`]: { text: 'bar: 1\n' },
     });
     expect(loaded.diagnostics?.map(({ file, code }) => [file, code])).toEqual([
       [main, 'unknown-key'],
-      [`${dropIns}/a.yaml`, 'unreadable-file'],
-      [`${dropIns}/b.yaml`, 'unknown-key'],
+      [`${fragments}/a.yaml`, 'unreadable-file'],
+      [`${fragments}/b.yaml`, 'unknown-key'],
     ]);
   });
 
@@ -151,14 +151,18 @@ describe('as root, who must not obey what others can write', () => {
       'chown root /etc',
     ],
     [
-      'a drop-in is writable',
-      { [main]: { text: valid }, [`${dropIns}/a b.yaml`]: { text: '', mode: 0o646 } },
-      `chmod go-w '${dropIns}/a b.yaml'`,
+      'a fragment is writable',
+      { [main]: { text: valid }, [`${fragments}/a b.yaml`]: { text: '', mode: 0o646 } },
+      `chmod go-w '${fragments}/a b.yaml'`,
     ],
     [
-      'the drop-in folder is writable',
-      { [main]: { text: valid }, [dropIns]: { type: 'directory', mode: 0o777 }, [`${dropIns}/a.yaml`]: { text: '' } },
-      `chmod go-w ${dropIns}`,
+      'the fragment folder is writable',
+      {
+        [main]: { text: valid },
+        [fragments]: { type: 'directory', mode: 0o777 },
+        [`${fragments}/a.yaml`]: { text: '' },
+      },
+      `chmod go-w ${fragments}`,
     ],
     [
       "the link is a user's",

@@ -90,11 +90,11 @@ test("a service without startTimeout has the unit's own, or systemd's default wh
 });
 
 test('the longest chain that a file can have is planned at once', () => {
-  const one = config('prerequisites: { p0: { path: /p } }\nimplicit: false');
+  const singleEntry = config('prerequisites: { p0: { path: /p } }\nimplicit: false');
   const many = Array.from({ length: mostPrerequisites }, (_, i) =>
-    one.prerequisites.map(first => ({ ...first, name: `p${i}`, after: i === 0 ? [] : [`p${i - 1}`] })),
+    singleEntry.prerequisites.map(first => ({ ...first, name: `p${i}`, after: i === 0 ? [] : [`p${i - 1}`] })),
   ).flat();
-  const plan = planRun({ ...one, prerequisites: many.toReversed() });
+  const plan = planRun({ ...singleEntry, prerequisites: many.toReversed() });
   expect(plan.prerequisites.map(({ name }) => name)).toEqual(many.map(({ name }) => name));
   expect(plan.criticalPath).toHaveLength(mostPrerequisites);
 });

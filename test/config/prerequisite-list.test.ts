@@ -48,7 +48,7 @@ test('a name has nothing that reports hide', () => {
   ]);
 });
 
-test('a drop-in replaces an item by its name, and never by chance', () => {
+test('a fragment replaces an item by its name, and never by chance', () => {
   const main = '[a, { command: [test, -e, /a] }]';
   expect(namesIn(main, '[a, { command: [test, -e, /b] }]')).toEqual(['a', 'command-test', 'command-test-2']);
   expect(read(main, '[{ command-test: { path: /a } }]')).toMatchObject({
@@ -68,6 +68,6 @@ test.each([
   ['[a.service]', '{ a.service: { unit: a, required: false } }', ['a', 'a.service']],
   ['[store: { unit: a, start: true }]', '{ a.service: a.service }', ['store', 'a.service']],
   ['[store: { unit: a.target, start: true }]', '[a.target]', ['store', 'a.target']],
-])('after %s, the drop-in %s adds an entry', (main, dropIn, names) => {
-  expect(namesIn(main, dropIn)).toEqual(names);
+])('after %s, the fragment %s adds an entry', (main, fragment, names) => {
+  expect(namesIn(main, fragment)).toEqual(names);
 });

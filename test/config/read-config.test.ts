@@ -64,9 +64,13 @@ describe('defaults', () => {
       read.services,
       read.stack,
       ...read.prerequisites,
-      ...read.prerequisites.map(each => each.after),
+      ...read.prerequisites.map(prerequisite => prerequisite.after),
     ];
-    const more = read.prerequisites.flatMap(each => [each.spec, each.spec.settings, each.polling]);
+    const more = read.prerequisites.flatMap(prerequisite => [
+      prerequisite.spec,
+      prerequisite.spec.settings,
+      prerequisite.polling,
+    ]);
     expect([...parts, ...more].filter(part => !Object.isFrozen(part))).toEqual([]);
   });
 });
@@ -182,7 +186,7 @@ describe('the implicit prerequisite', () => {
   });
 });
 
-describe('drop-ins', () => {
+describe('fragments', () => {
   const base = `version: 1
 deadline: 1min
 stack: { requireQuorum: true }
@@ -195,7 +199,7 @@ prerequisites: { a: { path: /a }, b: { path: /b } }
       'deadline: 2min\nprerequisites: { a: { mount: /srv/a }, c: { path: /c, after: [b] } }\n',
       'version: 1\ndeadline: 3min\nstack: { stopLoneCorosync: false }\n',
     );
-    expect(read.sources).toEqual([main, drop(1), drop(2)]);
+    expect(read.sources).toEqual([main, fragmentPath(1), fragmentPath(2)]);
     expect(read.prerequisites.map(({ name, spec }) => [name, spec.kind]).slice(0, 3)).toEqual([
       ['a', 'mount'],
       ['b', 'path'],
@@ -221,29 +225,31 @@ prerequisites: { a: { path: /a }, b: { path: /b } }
   it('are judged together, and problems are told by file and line', () => {
     const { diagnostics } = readConfig([
       { file: main, text: 'version: 1\nprerequisites:\n  a: { path: /a, after: [b] }\nfoo: 1\n' },
-      { file: drop(1), text: 'prerequisites:\n  b: { path: /b, after: [a] }\n  c: { path: /c, after: [d] }\n' },
+      { file: fragmentPath(1), text: 'prerequisites:\n  b: { path: /b, after: [a] }\n  c: { path: /c, after: [d] }\n' },
     ]);
     expect(diagnostics?.map(({ file, line, code }) => [file, line, code])).toEqual([
       [main, 3, 'after-cycle'],
       [main, 4, 'unknown-key'],
-      [drop(1), 3, 'unknown-prerequisite'],
+      [fragmentPath(1), 3, 'unknown-prerequisite'],
     ]);
   });
 
   it('with a syntax error do not make names seem unknown elsewhere', () => {
     const { diagnostics } = readConfig([
       { file: main, text: 'version: 1\nprerequisites: { a: { path: /a, after: [b] } }\n' },
-      { file: drop(1), text: 'prerequisites: {{ b: { path: /b } }\n' },
+      { file: fragmentPath(1), text: 'prerequisites: {{ b: { path: /b } }\n' },
     ]);
-    expect(new Set(diagnostics?.map(({ file }) => file))).toEqual(new Set([drop(1)]));
+    expect(new Set(diagnostics?.map(({ file }) => file))).toEqual(new Set([fragmentPath(1)]));
   });
 
   it('cannot bring corosync in after pacemaker', () => {
     const { diagnostics } = readConfig([
       { file: main, text: 'version: 1\nservices: [pacemaker]\n' },
-      { file: drop(1), text: 'services: [corosync]\n' },
+      { file: fragmentPath(1), text: 'services: [corosync]\n' },
     ]);
-    expect(diagnostics).toMatchObject([{ code: 'service-order', file: drop(1), line: 1, column: 12, length: 8 }]);
+    expect(diagnostics).toMatchObject([
+      { code: 'service-order', file: fragmentPath(1), line: 1, column: 12, length: 8 },
+    ]);
   });
 });
 
@@ -266,12 +272,12 @@ describe('limits', () => {
   });
 });
 
-function drop(number: number): string {
+function fragmentPath(number: number): string {
   return `/etc/muster/muster.d/${number}.yaml`;
 }
 
 function config(...texts: readonly string[]): Config {
-  const sources = texts.map((text, index) => ({ file: index === 0 ? main : drop(index), text }));
+  const sources = texts.map((text, index) => ({ file: index === 0 ? main : fragmentPath(index), text }));
   const read = readConfig(sources);
   expect(read.diagnostics).toBeUndefined();
   return read.config!;

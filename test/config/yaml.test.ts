@@ -24,7 +24,7 @@ describe('a hostile file is refused without harm', () => {
     ['half of a surrogate pair', 'version: 1\nprerequisites: { a: { path: "/\ud800" } }', 'not-text'],
   ])('%s', (_title, text, code) => {
     const { diagnostics } = readConfig([{ file: 'f', text }]);
-    expect(diagnostics?.map(each => each.code)).toContain(code);
+    expect(diagnostics?.map(diagnostic => diagnostic.code)).toContain(code);
     expectPlacesInside(diagnostics, text);
     expect(printDiagnostics(diagnostics ?? [], [{ file: 'f', text }]).length).toBeLessThan(60_000);
   });
@@ -46,7 +46,7 @@ describe('a hostile file is refused without harm', () => {
     ['a port too large', 'version: 1\nprerequisites: { a: { tcp: "h:1e99" } }', 'bad-value'],
   ])('%s', (_title, text, code) => {
     const { diagnostics } = readConfig([{ file: 'f', text }]);
-    expect(diagnostics?.map(each => each.code)).toContain(code);
+    expect(diagnostics?.map(diagnostic => diagnostic.code)).toContain(code);
     expectPlacesInside(diagnostics, text);
     expect(printDiagnostics(diagnostics ?? [], [{ file: 'f', text }])).not.toMatch(
       /9007199254740991|undefined|NaN(?!s)|\[object/,

@@ -21,12 +21,10 @@ import * as runs from '../report/support/runs.ts';
 import { corosync, gate, pacemaker, reportOf, stream } from '../report/support/stream.ts';
 
 const timeline = (events: Parameters<typeof reportOf>[0]) => timelineOf(reportOf(events));
-const looksOf = (events: Parameters<typeof reportOf>[0], name: string) => {
+const listBars = (events: Parameters<typeof reportOf>[0], name: string) => {
   const { prerequisites, services, cluster } = timeline(events);
-  const lane = [...prerequisites.lanes, ...services, ...cluster].find(each => each.name === name);
-  return lane?.bars
-    .toSorted((one, other) => one.from - other.from)
-    .map(({ look, from, to }) => `${look} ${from}-${to}`);
+  const lane = [...prerequisites.lanes, ...services, ...cluster].find(candidate => candidate.name === name);
+  return lane?.bars.toSorted((a, b) => a.from - b.from).map(({ style, from, to }) => `${style} ${from}-${to}`);
 };
 
 describe('the rows', () => {
@@ -61,7 +59,7 @@ describe('the rows', () => {
       ],
     ],
   ])('show %s', (_, events, name, bars) => {
-    expect(looksOf(events, name)).toEqual(bars);
+    expect(listBars(events, name)).toEqual(bars);
   });
 
   it('stand in the order in which they were met, what never was comes last', () => {
@@ -86,8 +84,8 @@ describe('the rows', () => {
 
   it('tell what nobody looked at from what was not met', () => {
     const rows = (events: RunEvent[]) => {
-      const { lanes, words } = timeline(events).prerequisites;
-      return [...lanes.map(({ name, note, tone }) => `${name}: ${note}, ${tone}`), words];
+      const { lanes, caption } = timeline(events).prerequisites;
+      return [...lanes.map(({ name, note, tone }) => `${name}: ${note}, ${tone}`), caption];
     };
     const ring = 'ring0: not met in 10min, bad';
     expect(rows(neverReached())).toEqual(['lun-0: not checked, none', 'lun-1: not checked, none', ring, '']);
@@ -121,23 +119,23 @@ describe('the rows', () => {
   });
 
   it('of hundreds are those that the run waited for, that were lost or that took long; the others have one line', () => {
-    const { lanes, hidden, words } = timeline(crowd(300)).prerequisites;
+    const { lanes, hidden, caption } = timeline(crowd(300)).prerequisites;
     expect(lanes.length).toBeLessThanOrEqual(24);
     expect(lanes.map(({ name }) => name)).toEqual(
       expect.arrayContaining(['ring0', 'lun-275-of-the-very-long-name-of-a-storage-array']),
     );
-    expect([lanes.length + hidden.length, words]).toEqual([301, '288 more, all met within 339ms']);
+    expect([lanes.length + hidden.length, caption]).toEqual([301, '288 more, all met within 339ms']);
   });
 
   it('of hundreds that look the same and never were met are a few; the others have one line', () => {
-    const { lanes, hidden, words } = timeline(unmetCrowd(300)).prerequisites;
+    const { lanes, hidden, caption } = timeline(unmetCrowd(300)).prerequisites;
     expect(lanes.map(({ name }) => name)).toEqual(['lun-0', 'lun-1', 'lun-2']);
-    expect([lanes.length + hidden.length, words]).toEqual([301, '298 more: 1 met within 30ms, 297 not met']);
+    expect([lanes.length + hidden.length, caption]).toEqual([301, '298 more: 1 met within 30ms, 297 not met']);
   });
 
   it('tell a wait that came to nothing from one that ended', () => {
-    expect(looksOf(longWait(), 'clock')).toEqual(['late 2-60000']);
-    expect(looksOf(longWait(), 'data')?.[0]).toBe('wait 2-842000');
+    expect(listBars(longWait(), 'clock')).toEqual(['late 2-60000']);
+    expect(listBars(longWait(), 'data')?.[0]).toBe('wait 2-842000');
     expect(timeline(runs.lateBoot()).chain.filter(({ failed }) => failed)).toMatchObject([{ name: 'san' }]);
   });
 
@@ -184,7 +182,7 @@ describe('the axis', () => {
     const axis = axisOf(2 * hour + 20_000, changes);
     expect(axis.breaks).toHaveLength(2);
     const places = [0, ...changes, 2 * hour + 20_000].map(axis.place);
-    expect(places).toEqual(places.toSorted((one, other) => one - other));
+    expect(places).toEqual(places.toSorted((a, b) => a - b));
     expect([places[0], places.at(-1)]).toEqual([0, 1]);
   });
 
@@ -232,7 +230,7 @@ describe.each(Object.entries(pictured))('the pictures of a run: %s', (_, events)
   it('load nothing and run nothing', () => {
     const html = renderHtml(report);
     expect(html).toContain(`content="default-src 'none'; style-src 'unsafe-inline'`);
-    for (const text of [html, renderSvg(report)].map(each => each.replace(/"[^"]*"/g, '""'))) {
+    for (const text of [html, renderSvg(report)].map(picture => picture.replace(/"[^"]*"/g, '""'))) {
       expect(text).not.toMatch(
         /<(script|img|link|iframe|object|image|use|foreignObject)\b|<[^>]+\son\w+=|@import|url\((?!#)/i,
       );
@@ -254,7 +252,7 @@ describe.each(Object.entries(pictured))('the pictures of a run: %s', (_, events)
 test('the headline of an SVG is told to its end', () => {
   const host = 'a-node-with-a-long-name.in-the-second-hall.cluster.example.com';
   const svg = renderSvg({ ...reportOf(degraded()), host });
-  const headline = [...svg.matchAll(/<text class="strong"[^>]*>([^<]*)/g)].map(([, words]) => words).join(' ');
+  const headline = [...svg.matchAll(/<text class="strong"[^>]*>([^<]*)/g)].map(([, caption]) => caption).join(' ');
   expect(headline).toContain(`after 52s on ${host}: every service works; missing: clock (optional)`);
 });
 
@@ -295,8 +293,8 @@ describe.each([
     ]),
     ...(['wait', 'start', 'bad', 'grey'] as const).map(name => ['onBar', name, 4.5] as const),
     ...(['wait', 'start', 'bad', 'doubtful', 'grey'] as const).map(name => [name, 'paper', 3] as const),
-  ])('%s on %s has a contrast of %f', (one, other, least) => {
-    expect(contrast(colours[one], colours[other])).toBeGreaterThanOrEqual(least);
+  ])('%s on %s has a contrast of %f', (foreground, background, least) => {
+    expect(contrast(colours[foreground], colours[background])).toBeGreaterThanOrEqual(least);
   });
 });
 
@@ -308,8 +306,8 @@ test('the pictures of the documentation are as they would be drawn', () => {
 });
 
 /** As WCAG 2 counts it. */
-function contrast(one: string, other: string): number {
-  const [dim = 0, bright = 0] = [luminance(one), luminance(other)].sort((a, b) => a - b);
+function contrast(foreground: string, background: string): number {
+  const [dim = 0, bright = 0] = [luminance(foreground), luminance(background)].sort((a, b) => a - b);
   return (bright + 0.05) / (dim + 0.05);
 }
 

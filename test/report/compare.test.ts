@@ -11,7 +11,7 @@ const good = reportOf(runs.goodBoot());
 const style = { columns: 80, colour: false, utf8: false, all: false };
 
 const changeOf = ({ measures }: Comparison, phase: string, name: string) =>
-  measures.find(one => one.phase === phase && one.name === name)?.change;
+  measures.find(measure => measure.phase === phase && measure.name === name)?.change;
 
 describe('one run against another', () => {
   test.each([
@@ -26,15 +26,15 @@ describe('one run against another', () => {
 
   test('says the opposite when the two change places', () => {
     const opposite = { slower: 'faster', faster: 'slower', same: 'same' };
-    for (const [one, other] of [
+    for (const [shorter, longer] of [
       [3100, 9000],
       [4000, 4900],
       [5000, 6000.5],
       [60_000, 71_000],
       [60_000, 73_000],
     ] as const) {
-      const there = changeOf(held(boot({ san: one }), boot({ san: other })), 'wait', 'san') ?? 'same';
-      expect(changeOf(held(boot({ san: other }), boot({ san: one })), 'wait', 'san')).toBe(opposite[there]);
+      const there = changeOf(held(boot({ san: shorter }), boot({ san: longer })), 'wait', 'san') ?? 'same';
+      expect(changeOf(held(boot({ san: longer }), boot({ san: shorter })), 'wait', 'san')).toBe(opposite[there]);
     }
   });
 
@@ -172,8 +172,8 @@ describe('the comparison in words', () => {
         ...report,
         host: name.slice(0, 30),
         startedAt: name.slice(0, 20),
-        prerequisites: report.prerequisites.map(one => ({ ...one, name })),
-        services: report.services.map(one => ({ ...one, unit: name })),
+        prerequisites: report.prerequisites.map(prerequisite => ({ ...prerequisite, name })),
+        services: report.services.map(service => ({ ...service, unit: name })),
       };
     };
     const others = Array.from({ length: 9 }, (_, index) => long(1 + index / 100));

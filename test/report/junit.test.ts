@@ -12,12 +12,12 @@ const all: [string, () => RunEvent[]][] = Object.entries(runs).flatMap(([name, v
 );
 
 const suite = (report: Report, name: string) =>
-  readJunit(renderJunit(report)).children.find(one => one.attributes['name'] === `muster.${name}`);
+  readJunit(renderJunit(report)).children.find(element => element.attributes['name'] === `muster.${name}`);
 const cases = (report: Report, name: string) =>
   Object.fromEntries(
     (suite(report, name)?.children ?? [])
       .filter(({ tag }) => tag === 'testcase')
-      .map(one => [one.attributes['name'] ?? '', describeCase(one)]),
+      .map(testCase => [testCase.attributes['name'] ?? '', describeCase(testCase)]),
   );
 const describeCase = ({ attributes, children: [result] }: Element) =>
   result ? `${result.tag} ${result.attributes['type']}` : `passed in ${attributes['time']}`;
@@ -69,7 +69,9 @@ describe('the JUnit file', () => {
   test('does not fail for what is optional: that is skipped, and so is a service without which the run ended well', () => {
     expect(cases(reportOf(runs.lateBoot()), 'prerequisites')).toMatchObject({ clock: 'skipped late' });
     const good = reportOf(runs.goodBoot());
-    const services = good.services.map((one, index) => (index === 2 ? { ...one, state: 'failed' as const } : one));
+    const services = good.services.map((service, index) =>
+      index === 2 ? { ...service, state: 'failed' as const } : service,
+    );
     expect(cases({ ...good, outcome: 'degraded', services }, 'services')).toMatchObject({
       'pcsd.service': 'skipped failed',
     });
@@ -116,9 +118,15 @@ describe('the JUnit file', () => {
       startedAt: text,
       reason: text,
       advice: text,
-      prerequisites: report.prerequisites.map(one => ({ ...one, name: text, text, detail: text, hint: text })),
-      services: report.services.map(one => ({
-        ...one,
+      prerequisites: report.prerequisites.map(prerequisite => ({
+        ...prerequisite,
+        name: text,
+        text,
+        detail: text,
+        hint: text,
+      })),
+      services: report.services.map(service => ({
+        ...service,
         unit: text,
         state: 'failed',
         detail: text,

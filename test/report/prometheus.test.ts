@@ -92,7 +92,7 @@ describe('the metrics', () => {
   test.each(['"quoted"', 'back\\slash', 'line\nfeed', 'end\\', '\u0000\u001b[31m', '{a="b"} 1', 'データ'])(
     'escape a label of %j',
     text => {
-      const prerequisites = good.prerequisites.map((one, index) => ({ ...one, name: `${index}${text}` }));
+      const prerequisites = good.prerequisites.map((row, index) => ({ ...row, name: `${index}${text}` }));
       const named = metricsOf({ ...good, prerequisites }).get('muster_prerequisite_met')?.samples ?? [];
       expect(named).toHaveLength(4);
 
@@ -101,7 +101,7 @@ describe('the metrics', () => {
   );
 
   test('stay valid when names repeat, as they do only in a damaged record', () => {
-    const prerequisites = good.prerequisites.map(one => ({ ...one, name: 'same', kind: 'tcp' }));
+    const prerequisites = good.prerequisites.map(row => ({ ...row, name: 'same', kind: 'tcp' }));
     expect(() => metricsOf({ ...good, prerequisites })).not.toThrow();
   });
 });

@@ -78,7 +78,7 @@ describe('the list of runs', () => {
   test('fits 80 columns with the longest of everything, and cannot steer the terminal', () => {
     const report = reportOf(runs.lateBoot());
     const name = '\u001b[31m'.repeat(30);
-    const prerequisites = report.prerequisites.map(one => ({ ...one, name, waitedMs: 7_500_000 }));
+    const prerequisites = report.prerequisites.map(row => ({ ...row, name, waitedMs: 7_500_000 }));
     const long = inBoot(20, { ...report, outcome: 'interrupted', prerequisites }, { startedAt: '\u001b]0;x\u0007\n' });
     const text = renderRuns(
       numberBoots([record(20, ...Array.from({ length: 20 }, () => long)), record(19)], bootId(1)).flatMap(runsOf),
@@ -91,9 +91,9 @@ describe('the list of runs', () => {
 
   test('has one line a run on 80 columns, however wide the rows are: there the longest wait is shortened', () => {
     const slow = reportOf(runs.goodBoot());
-    const services = slow.services.map(one => ({ ...one, readyMs: 754_000 }));
+    const services = slow.services.map(row => ({ ...row, readyMs: 754_000 }));
     const waited = (name: string, waitedMs: number) =>
-      slow.prerequisites.map(one => ({ ...one, name, waitedMs, state: 'met' as const }));
+      slow.prerequisites.map(row => ({ ...row, name, waitedMs, state: 'met' as const }));
     const list = kept(
       inBoot(20, { ...slow, services, prerequisites: waited('san', 750_000) }),
       inBoot(19, { ...slow, outcome: 'interrupted', prerequisites: waited('storage-array', 45_000) }),

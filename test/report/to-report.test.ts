@@ -136,8 +136,8 @@ describe('the JSON report', () => {
   it('has its keys in one order, those of a newer version last', () => {
     const report = reportOf(streams.good);
     const shuffled = Object.fromEntries([['tomorrow', 1] as const, ...Object.entries(report).reverse()]);
-    const [usual, other] = [report, { ...shuffled, ...report }].map(one =>
-      Object.keys(JSON.parse(renderJson(one)) as object),
+    const [usual, other] = [report, { ...shuffled, ...report }].map(variant =>
+      Object.keys(JSON.parse(renderJson(variant)) as object),
     );
     expect(other).toEqual([...(usual ?? []), 'tomorrow']);
     expect(usual?.filter(key => key !== 'steps')).toEqual(Object.keys(report));

@@ -26,7 +26,7 @@ export const isKnownKey = (key: string): boolean =>
   headings.test(plainWord(key)) || isThing(key) || kindOfKey(key) !== undefined;
 
 /** A text in a list of prerequisites is a unit. Several words need their suffixes, or they may be a command. */
-function unitsIn(text: Plain): Meant[] {
+function guessUnits(text: Plain): Meant[] {
   const words = wordsIn(text);
   if (adviceForColon(wordOf(text))) return [{ fields: undefined }];
   const areUnits = words.every(isUnitName) || (typeof text === 'string' && /^[a-z][\w@-]*(, ?[\w@-]+)*$/i.test(text));
@@ -34,11 +34,11 @@ function unitsIn(text: Plain): Meant[] {
 }
 
 export function meantByItem(item: Plain, remarks: Remarks): Meant[] {
-  if (Array.isArray(item)) return item.flatMap(each => meantByItem(each, remarks));
-  if (!isFields(item)) return unitsIn(item);
+  if (Array.isArray(item)) return item.flatMap(inner => meantByItem(inner, remarks));
+  if (!isFields(item)) return guessUnits(item);
 
   const { name, ...rest } = item;
-  if (typeof name === 'string') return [ofNamedItem(name, rest, remarks)];
+  if (typeof name === 'string') return [guessFromNamedItem(name, rest, remarks)];
 
   const [[key, value] = ['', null], ...more] = Object.entries(item);
   if (more.length === 0) return meantByEntry(key, value, remarks);
@@ -52,7 +52,7 @@ export function meantByItem(item: Plain, remarks: Remarks): Meant[] {
 }
 
 /** In Ansible, `name` stands beside the other fields. Without a kind among them, it names a unit. */
-function ofNamedItem(name: string, rest: Fields, remarks: Remarks): Meant {
+function guessFromNamedItem(name: string, rest: Fields, remarks: Remarks): Meant {
   const fields = fromFields(rest, remarks);
   if (hasKind(fields)) return { name: asName(name) || undefined, fields };
   return {
@@ -62,11 +62,11 @@ function ofNamedItem(name: string, rest: Fields, remarks: Remarks): Meant {
 
 export function meantByEntry(key: string, value: Plain, remarks: Remarks): Meant[] {
   if (key === 'services' && /corosync|pacemaker|pcsd/.test(JSON.stringify(value))) return [];
-  if (headings.test(plainWord(key))) return underHeading(key, value, remarks);
+  if (headings.test(plainWord(key))) return guessUnderHeading(key, value, remarks);
   if (fieldNames.includes(key) || /^(before|conflicts)$/i.test(key)) return [];
-  if (isFields(value)) return ofMapping(key, value, remarks);
+  if (isFields(value)) return guessFromMapping(key, value, remarks);
 
-  if (value === null) return isUnitName(key) ? unitsIn(key) : [];
+  if (value === null) return isUnitName(key) ? guessUnits(key) : [];
   const kind = kindOfKey(key);
   if (kind !== undefined) {
     const subjects = Array.isArray(value) && kind !== 'command' && !/^a(ll|ny)$/.test(kind) ? value : [value];
@@ -74,8 +74,8 @@ export function meantByEntry(key: string, value: Plain, remarks: Remarks): Meant
   }
 
   const joined = joinItems(value);
-  if (joined) return ofMapping(key, joined, remarks);
-  return [{ name: nameFrom(key), fields: ofValue(key, value, remarks) }];
+  if (joined) return guessFromMapping(key, joined, remarks);
+  return [{ name: deriveNameFromKey(key), fields: guessFromValue(key, value, remarks) }];
 }
 
 /** Joins the fields of one prerequisite, if each of them has a `- ` before it. */
@@ -86,13 +86,13 @@ function joinItems(value: Plain): Fields | undefined {
 }
 
 /** Only a known key says what a text stands for. A list under a name needs a kind in each part. */
-function ofValue(key: string, value: Plain, remarks: Remarks): Fields | undefined {
+function guessFromValue(key: string, value: Plain, remarks: Remarks): Fields | undefined {
   if (Array.isArray(value)) return fromFields({ all: value }, remarks);
   if (/^(host|server|gateway|gw)$/.test(key)) return { ping: value };
-  return alsoNames.test(key) ? fromFields({ [key]: value }, remarks) : fromThing(key, wordOf(value), remarks);
+  return ambiguousKindWords.test(key) ? fromFields({ [key]: value }, remarks) : fromThing(key, wordOf(value), remarks);
 }
 
-function underHeading(key: string, value: Plain, remarks: Remarks): Meant[] {
+function guessUnderHeading(key: string, value: Plain, remarks: Remarks): Meant[] {
   if (/mountsfor$/i.test(key))
     return [value]
       .flat()
@@ -104,35 +104,38 @@ function underHeading(key: string, value: Plain, remarks: Remarks): Meant[] {
   return Object.entries(value).flatMap(([name, fields]) => meantByEntry(name, fields ?? {}, remarks));
 }
 
-function ofMapping(key: string, value: Fields, remarks: Remarks): Meant[] {
+function guessFromMapping(key: string, value: Fields, remarks: Remarks): Meant[] {
   const fields = fromFields(value, remarks);
-  const kind = exactKind(key);
-  const isBySubject = Object.values(value).every(each => each === null || isFields(each));
+  const kind = findExactKind(key);
+  const isBySubject = Object.values(value).every(inner => inner === null || isFields(inner));
   if (kind !== undefined && isBySubject && !Object.keys(value).some(isKind))
-    return Object.entries(value).map(([subject, state]) => ({ fields: ofGoss(kind, subject, state, remarks) }));
+    return Object.entries(value).map(([subject, state]) => ({
+      fields: translateGossCheck(kind, subject, state, remarks),
+    }));
 
   // The key may be the kind or a module, as in `service: { name: iscsid }`.
   const whole = fromFields({ [key]: value }, remarks);
   const isOwnName =
-    kind === undefined || kind in value || Object.keys(value).some(each => isKind(each) && each !== 'path');
-  if (hasKind(fields) && isOwnName && !('name' in value)) return [{ name: nameFrom(key), fields }];
+    kind === undefined || kind in value || Object.keys(value).some(field => isKind(field) && field !== 'path');
+  if (hasKind(fields) && isOwnName && !('name' in value)) return [{ name: deriveNameFromKey(key), fields }];
   if (hasKind(whole) && !Object.values(whole).some(isFields)) return [{ fields: whole }];
-  if (hasKind(fields)) return [{ name: nameFrom(key), fields }];
+  if (hasKind(fields)) return [{ name: deriveNameFromKey(key), fields }];
 
-  return [ofSubject(key, value, remarks)];
+  return [guessFromUnitKey(key, value, remarks)];
 }
 
 /** The key may be the unit, as in `iscsid: { condition: service_started }`. */
-function ofSubject(key: string, value: Fields, remarks: Remarks): Meant {
-  const isUnit = isUnitName(key) || saysState(value);
+function guessFromUnitKey(key: string, value: Fields, remarks: Remarks): Meant {
+  const isUnit = isUnitName(key) || hasStateField(value);
   const name = prerequisiteName.test(key) ? key : undefined;
   return { name, fields: isUnit ? fromFields({ unit: completeUnitName(key), ...value }, remarks) : undefined };
 }
 
-const saysState = (fields: Fields): boolean => ['state', 'condition', 'running', 'start'].some(key => key in fields);
+const hasStateField = (fields: Fields): boolean =>
+  ['state', 'condition', 'running', 'start'].some(key => key in fields);
 
 /** goss has the kind first, then the subject, and then the state. Its `timeout` is that of one try, in milliseconds. */
-function ofGoss(kind: string, subject: string, state: Plain, remarks: Remarks): Fields {
+function translateGossCheck(kind: string, subject: string, state: Plain, remarks: Remarks): Fields {
   const { timeout, exec = subject, ...rest } = isFields(state) ? state : {};
   const limit = typeof timeout === 'number' && { tryTimeout: `${timeout}ms` };
   const target = kind === 'tcp' ? subject.replace(/^(tcp6?:)?(?=\d+$)/, '127.0.0.1:') : exec;
@@ -140,14 +143,16 @@ function ofGoss(kind: string, subject: string, state: Plain, remarks: Remarks): 
 }
 
 /** These words for a kind are as likely to be a name, as in `disk: /dev/sdb` or `gateway: 10.0.0.1`. */
-const alsoNames = /^(gateway|gw|server|host|volume|disk|lun|time|ntp|chrony|fs|bond|vlan|check|script|nodes)$/;
+const ambiguousKindWords = /^(gateway|gw|server|host|volume|disk|lun|time|ntp|chrony|fs|bond|vlan|check|script|nodes)$/;
 
 /** Returns the kind for which `key` is another word. A name that is only spelt like a kind does not count. */
-function exactKind(key: string): string | undefined {
+function findExactKind(key: string): string | undefined {
   const word = key.replace(/^ansible\.\w+\./, '');
-  return alsoNames.test(word) ? undefined : kindMeantBy(word, true);
+  return ambiguousKindWords.test(word) ? undefined : kindMeantBy(word, true);
 }
 
-export const kindOfKey = (key: string): string | undefined => exactKind(key) ?? exactKind(key.replace(/s$/, ''));
+export const kindOfKey = (key: string): string | undefined =>
+  findExactKind(key) ?? findExactKind(key.replace(/s$/, ''));
 const hasKind = (fields: Fields): boolean => Object.keys(fields).some(isKind);
-const nameFrom = (key: string): string | undefined => (prerequisiteName.test(key) ? key : asName(key) || undefined);
+const deriveNameFromKey = (key: string): string | undefined =>
+  prerequisiteName.test(key) ? key : asName(key) || undefined;

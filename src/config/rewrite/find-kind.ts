@@ -13,14 +13,14 @@ export function asMountPoint(fields: Fields): Fields {
 }
 
 /** Gives the fields a kind, if they name one in another way. */
-export function withKind(typed: Fields, remarks: Remarks): Fields {
-  const fields = withTarget(withoutTypeKey(typed));
+export function withKind(written: Fields, remarks: Remarks): Fields {
+  const fields = joinHostAndPort(replaceTypeKey(written));
   if (Object.keys(fields).some(isKind)) return fields;
 
   for (const [key, value] of Object.entries(fields)) {
     const rest = Object.fromEntries(Object.entries(fields).filter(([other]) => other !== key));
-    const thing = fromThing(key, wordOf(value), remarks, rest);
-    if (thing) return thing;
+    const substitute = fromThing(key, wordOf(value), remarks, rest);
+    if (substitute) return substitute;
     if (key === 'host') return { ping: value, ...rest };
     const kind = commonKeys.includes(key) ? undefined : kindMeantBy(key);
     if (kind) return renamed(fields, key, kind);
@@ -29,9 +29,9 @@ export function withKind(typed: Fields, remarks: Remarks): Fields {
 }
 
 /** Turns `type: mount, path: /srv` into `mount: /srv`. */
-function withoutTypeKey(fields: Fields): Fields {
-  const key = ['kind', 'type'].find(each => kindMeantBy(wordOf(fields[each])) !== undefined);
-  const subject = ['path', 'target', 'url', 'host', 'address', 'value', 'name'].find(each => each in fields);
+function replaceTypeKey(fields: Fields): Fields {
+  const key = ['kind', 'type'].find(candidate => kindMeantBy(wordOf(fields[candidate])) !== undefined);
+  const subject = ['path', 'target', 'url', 'host', 'address', 'value', 'name'].find(candidate => candidate in fields);
   if (key === undefined || subject === undefined) return fields;
 
   const { [key]: word, ...rest } = fields;
@@ -42,10 +42,12 @@ function withoutTypeKey(fields: Fields): Fields {
 }
 
 /** Joins a host and a port that stand in two keys. */
-function withTarget(fields: Fields): Fields {
+function joinHostAndPort(fields: Fields): Fields {
   const { port, ...rest } = fields;
   if (!/^\d+$/.test(wordOf(port))) return fields;
-  const key = ['tcp', 'host', 'hostname', 'server', 'address', 'ip'].find(each => typeof rest[each] === 'string');
+  const key = ['tcp', 'host', 'hostname', 'server', 'address', 'ip'].find(
+    candidate => typeof rest[candidate] === 'string',
+  );
   if (key === undefined) return Object.keys(rest).some(isKind) ? fields : { tcp: `127.0.0.1:${wordOf(port)}`, ...rest };
 
   const host = wordOf(rest[key]).replace(new RegExp(`^([^:]+):${wordOf(port)}$`), '$1');

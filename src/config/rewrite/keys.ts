@@ -20,7 +20,7 @@ export function kindMeantBy(word: string, isExact = false): KindKey | undefined 
 }
 
 export const isShared = (key: string): boolean => commonKeys.includes(key) || pollingKeys.includes(key);
-export const ownKeys = (kind: KindKey): string[] => allowedKeys(kinds[kind].schema).filter(each => each !== kind);
+export const ownKeys = (kind: KindKey): string[] => allowedKeys(kinds[kind].schema).filter(key => key !== kind);
 export const isAmong = (key: string, allowed: readonly string[]): boolean =>
   allowed.includes(key) || synonymOf(key, allowed) !== undefined;
 

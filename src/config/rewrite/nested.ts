@@ -10,18 +10,18 @@ const wrappers = /^(waitfor|healthcheck|(readiness|liveness|startup)probe|tcpsoc
 
 /** Lifts nested fields, such as those of `tcpSocket: { port: 22 }`, to the level of the prerequisite. */
 export function unwrapped(fields: Fields): Fields {
-  const pairs = Object.entries(fields).flatMap(([typed, value]): Pair[] => {
-    const key = typed.replace(/^ansible\.\w+\./, '');
-    return isFields(value) ? Object.entries(liftedFrom(key, value)) : [[key, value]];
+  const pairs = Object.entries(fields).flatMap(([writtenKey, value]): Pair[] => {
+    const key = writtenKey.replace(/^ansible\.\w+\./, '');
+    return isFields(value) ? Object.entries(liftFields(key, value)) : [[key, value]];
   });
   return Object.fromEntries(pairs);
 }
 
 const subjectKeys = ['path', 'name', 'url', 'target', 'resource', 'pool', 'host', 'cmd'];
 
-function liftedFrom(key: string, value: Fields): Fields {
+function liftFields(key: string, value: Fields): Fields {
   const word = plainWord(key);
-  if (word === 'httpget') return fromHttpGet(value);
+  if (word === 'httpget') return translateHttpGet(value);
   if (word === 'healthcheck') return unwrapped(renamed(value, 'timeout', 'tryTimeout'));
   if (word === 'dependson') return { after: Object.keys(value) };
   if (wrappers.test(word)) return unwrapped(value);
@@ -29,10 +29,10 @@ function liftedFrom(key: string, value: Fields): Fields {
   const kind = kindMeantBy(key);
   if (isThing(key) && 'vg' in value) return value;
   if (!isThing(key) && (kind === undefined || kinds[kind].parts)) return { [key]: value };
-  const subject = subjectKeys.find(each => Object.hasOwn(value, each));
+  const subject = subjectKeys.find(candidate => Object.hasOwn(value, candidate));
   return subject === undefined ? { [key]: value } : renamed(value, subject, isThing(key) ? key : (kind ?? key));
 }
 
-function fromHttpGet({ scheme = 'http', host = '127.0.0.1', port = 80, path = '/', ...rest }: Fields): Fields {
+function translateHttpGet({ scheme = 'http', host = '127.0.0.1', port = 80, path = '/', ...rest }: Fields): Fields {
   return { http: `${wordOf(scheme).toLowerCase()}://${wordOf(host)}:${wordOf(port)}${wordOf(path)}`, ...rest };
 }

@@ -14,7 +14,7 @@ export interface Row {
 }
 
 /** Reports each entry that its next rows would complete. Returns the indexes of the rows that need no other message. */
-export function reportStrayFields(rows: readonly Row[], source: Source, where: Surrounding): Set<number> {
+export function reportStrayFields(rows: readonly Row[], source: Source, context: Surrounding): Set<number> {
   const reported = new Set<number>();
   for (const [index, { name, fields: own, isComplete }] of rows.entries()) {
     const stray = rows[index + 1];
@@ -22,7 +22,7 @@ export function reportStrayFields(rows: readonly Row[], source: Source, where: S
 
     let fields = own;
     let count = 0;
-    while (fitsInto(fields, rows[index + count + 1], where)) {
+    while (fitsInto(fields, rows[index + count + 1], context)) {
       count += 1;
       fields = { ...fields, ...rows[index + count]?.fields };
       reported.add(index + count);
@@ -33,7 +33,7 @@ export function reportStrayFields(rows: readonly Row[], source: Source, where: S
     const lead =
       count === 1 ? 'join it with the entry before it:' : `join these ${count} fields with the entry before them:`;
     source.report(stray.at, 'no-kind', 'this field stands outside of its entry', () =>
-      adviceFrom(lead, { meant: [{ name, fields }], remarks: new Set() }, where),
+      adviceFrom(lead, { guesses: [{ name, fields }], remarks: new Set() }, context),
     );
   }
   return reported;

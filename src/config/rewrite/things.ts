@@ -3,7 +3,7 @@ import { unitType } from '../../systemd/unit-name.ts';
 import { wordOf, type Fields } from '../plain.ts';
 import type { Remarks } from './keys.ts';
 
-interface Thing {
+interface Substitute {
   readonly keys: RegExp;
   readonly as: (subject: string) => Fields;
   readonly remark?: string;
@@ -15,7 +15,7 @@ const program =
   (name: string) => ({ command: [...words, name] });
 const server = (port: number) => (text: string) => ({ tcp: text.replace(/^([\w.-]+)(:\/.*)?$/, `$1:${port}`) });
 
-const things: readonly Thing[] = [
+const substitutes: readonly Substitute[] = [
   {
     keys: /^drbd$/,
     as: name => ({ device: name.startsWith('/') ? name : `/dev/drbd/by-res/${name}/0` }),
@@ -61,7 +61,7 @@ const things: readonly Thing[] = [
   { keys: /^(module|kmod|kernel[-_]?module)$/i, as: name => ({ path: `/sys/module/${name.replaceAll('-', '_')}` }) },
 ];
 
-export const isThing = (key: string): boolean => things.some(({ keys }) => keys.test(key));
+export const isThing = (key: string): boolean => substitutes.some(({ keys }) => keys.test(key));
 
 /** These say that a thing should be there, but not which one. */
 const noSubject = /^(|true|false|yes|no|running|started|active|enabled|connected|online|up|any|all)$/i;
@@ -72,14 +72,14 @@ export function fromThing(key: string, subject: string, remarks: Remarks, rest: 
   const { lv, ...beside } = rest;
   if (key === 'vg' && lv !== undefined) return fromThing('lv', `${subject}/${wordOf(lv)}`, remarks, beside);
 
-  const thing = things.find(({ keys }) => keys.test(key));
-  if (!thing || noSubject.test(subject) || unitType(subject) !== undefined) return undefined;
-  if (thing.remark !== undefined) remarks.add(thing.remark);
+  const substitute = substitutes.find(({ keys }) => keys.test(key));
+  if (!substitute || noSubject.test(subject) || unitType(subject) !== undefined) return undefined;
+  if (substitute.remark !== undefined) remarks.add(substitute.remark);
 
   const { state, ...others } = rest;
   if (key === 'drbd' && /^connected$/i.test(wordOf(state))) {
     remarks.add('one node can start alone only with `required: false`');
     return { command: ['drbdadm', 'cstate', subject], contains: '^Connected', ...others };
   }
-  return { ...thing.as(subject), ...rest };
+  return { ...substitute.as(subject), ...rest };
 }

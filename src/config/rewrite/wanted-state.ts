@@ -5,23 +5,24 @@ import type { Remarks } from './keys.ts';
 
 export const isOff = (value: Plain | undefined): boolean => /^(false|no|off)$/i.test(wordOf(value));
 
-const counting = /^(retries|tries|attempts|maxattempts|(failure|success)threshold|startperiod|initialdelay(seconds)?)$/;
+const retryKeyPattern =
+  /^(retries|tries|attempts|maxattempts|(failure|success)threshold|startperiod|initialdelay(seconds)?)$/;
 
 const unitKeys = ['unit', 'service', 'systemd', 'daemon'];
 
 export function withoutStates(fields: Fields, remarks: Remarks): Fields {
   const pairs = Object.entries(fields).flatMap(([key, value]): [string, Plain][] => {
     const word = plainWord(key);
-    if (counting.test(word))
+    if (retryKeyPattern.test(word))
       remarks.add(
         `\`${key}\` is not needed, because muster checks until it is met, or with \`required: false\` until \`timeout\``,
       );
-    if (word === 'state' && value === 'started' && unitKeys.some(each => each in fields)) {
+    if (word === 'state' && value === 'started' && unitKeys.some(unitKey => unitKey in fields)) {
       remarks.add('to wait for the unit without starting it, leave out `start`');
       return [['start', true]];
     }
-    if (counting.test(word) || /^(become|register|changedwhen)$/.test(word)) return [];
-    return Object.entries(requirementIn(word, value) ?? stateIn(word, value) ?? { [key]: value });
+    if (retryKeyPattern.test(word) || /^(become|register|changedwhen)$/.test(word)) return [];
+    return Object.entries(requirementIn(word, value) ?? translateState(word, value) ?? { [key]: value });
   });
   return Object.fromEntries(pairs);
 }
@@ -48,7 +49,7 @@ const states: Readonly<Record<string, Fields>> = {
   service_completed_successfully: { state: 'finished' },
 };
 
-function stateIn(word: string, value: Plain): Fields | undefined {
+function translateState(word: string, value: Plain): Fields | undefined {
   const text = wordOf(value);
   if (word === 'state' || word === 'condition') return Object.hasOwn(states, text) ? states[text] : undefined;
   if (word === 'timeout' && /^(infinity|infinite|never|none|forever|0|-1)$/.test(text)) return {};

@@ -8,7 +8,7 @@ import { apply, initialState } from '../../engine/state.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { Clock } from '../../ports.ts';
 
-export interface Absence {
+interface LoginMessageUpdater {
   readonly sink: EventSink;
   /** Resolves when the login message about this node's absence from the cluster has been written or removed. */
   close(): Promise<void>;
@@ -18,40 +18,45 @@ export interface Absence {
  * muster waits this long before it writes the login message that the cluster has not started yet. Nobody logs in
  * sooner, and a quick boot saves the work of writing it.
  */
-const quietTime: Milliseconds = 3000;
+const messageDelayMs: Milliseconds = 3000;
 
-export function followAbsence(units: readonly string[], ports: PointerPorts & { readonly clock: Clock }): Absence {
-  const waiting = new AbortController();
-  const last = lastOfTheCluster(units);
+export function followAbsence(
+  units: readonly string[],
+  ports: PointerPorts & { readonly clock: Clock },
+): LoginMessageUpdater {
+  const messageTimer = new AbortController();
+  const lastDaemon = lastOfTheCluster(units);
   let state = initialState;
   let writing = Promise.resolve();
 
-  const point = (fact: string) => (writing = writing.then(() => pointToMuster(fact, units, ports)));
-  const withdraw = () => (writing = writing.then(() => removeLoginMessage(ports)));
-  const endWait = () => waiting.abort();
+  const writeMessage = (fact: string) => (writing = writing.then(() => pointToMuster(fact, units, ports)));
+  const removeMessage = () => (writing = writing.then(() => removeLoginMessage(ports)));
+  const cancelTimer = () => messageTimer.abort();
 
-  ports.clock.sleep(quietTime, waiting.signal).then(() => point(waitsFact), ignoreAbort(waiting.signal));
+  ports.clock
+    .sleep(messageDelayMs, messageTimer.signal)
+    .then(() => writeMessage(waitsFact), ignoreAbort(messageTimer.signal));
 
   return {
     sink(event) {
       state = apply(state, event);
-      if (event.type === 'gate-passed' || event.type === 'service-found-active') endWait();
+      if (event.type === 'gate-passed' || event.type === 'service-found-active') cancelTimer();
       if (event.type !== 'run-ended') return;
-      endWait();
+      cancelTimer();
       // A run may fail because of pcsd or a later service, although the node has joined its cluster. The login message
       // is then removed.
-      const isInCluster = last === undefined || state.services.get(last)?.status === 'ready';
-      const fact = isInCluster ? undefined : factAfter(event);
-      void (fact === undefined ? withdraw() : point(fact));
+      const isInCluster = lastDaemon === undefined || state.services.get(lastDaemon)?.status === 'ready';
+      const fact = isInCluster ? undefined : explainAbsence(event);
+      void (fact === undefined ? removeMessage() : writeMessage(fact));
     },
     async close() {
-      endWait();
+      cancelTimer();
       await writing;
     },
   };
 }
 
-function factAfter({ outcome, exitCode }: Extract<RunEvent, { type: 'run-ended' }>): string | undefined {
+function explainAbsence({ outcome, exitCode }: Extract<RunEvent, { type: 'run-ended' }>): string | undefined {
   if (exitCode === restartStatus) return waitsFact;
   if (outcome === 'held') return 'muster holds this node out of the cluster';
   if (outcome === 'failed' || outcome === 'broken') return 'muster could not start the cluster on this node';

@@ -3,50 +3,50 @@ import { logError } from '../../lib/debug-log.ts';
 import type { Milliseconds } from '../../lib/duration.ts';
 import type { Clock } from '../../ports.ts';
 
-interface Waiting {
+interface PendingAction {
   action: () => void;
   readonly timer: AbortController;
 }
 
 export class Delayed {
   readonly #clock: Clock;
-  readonly #waiting = new Map<string, Waiting>();
+  readonly #pending = new Map<string, PendingAction>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
   /** If the key has a waiting action already, this one takes its place and keeps its time. */
-  set(key: string, delay: Milliseconds, action: () => void): void {
-    const waiting = this.#waiting.get(key);
-    if (waiting) {
-      waiting.action = action;
+  set(key: string, delayMs: Milliseconds, action: () => void): void {
+    const pending = this.#pending.get(key);
+    if (pending) {
+      pending.action = action;
       return;
     }
 
     const timer = new AbortController();
-    this.#waiting.set(key, { action, timer });
+    this.#pending.set(key, { action, timer });
     // An output that fails must not disturb the start of the cluster.
     void this.#clock
-      .sleep(delay, timer.signal)
-      .then(() => this.doNow(key))
+      .sleep(delayMs, timer.signal)
+      .then(() => this.runNow(key))
       .catch(logError);
   }
 
-  doNow(key: string): void {
-    const waiting = this.#waiting.get(key);
+  runNow(key: string): void {
+    const pending = this.#pending.get(key);
     this.cancel(key);
-    waiting?.action();
+    pending?.action();
   }
 
   cancel(...keys: readonly string[]): void {
     for (const key of keys) {
-      this.#waiting.get(key)?.timer.abort();
-      this.#waiting.delete(key);
+      this.#pending.get(key)?.timer.abort();
+      this.#pending.delete(key);
     }
   }
 
   cancelAll(): void {
-    for (const key of this.#waiting.keys()) this.cancel(key);
+    for (const key of this.#pending.keys()) this.cancel(key);
   }
 }

@@ -28,9 +28,9 @@ export interface FrameStyle extends Style {
 }
 
 /** In fewer columns than this, each prerequisite takes two lines: one for its time and one for its last result. */
-const narrow = 60;
+const narrowColumns = 60;
 /** If any prerequisite's name is longer than this, the live view gives each prerequisite two lines instead of one. */
-const longestName = 20;
+const maxNameWidth = 20;
 
 /**
  * Returns the progress lines to redraw on the terminal: the unmet prerequisites with their last results, or the
@@ -56,55 +56,55 @@ export function progressLines(state: RunState, now: Milliseconds, style: Progres
   else addWaiting(page, state, now, style);
   // `muster status` names a late or broken required prerequisite above the progress lines. The live view of `muster up`
   // does not, because it has already printed a line about it.
-  const [decisive] = style.isWhole ? decisiveWords(state) : [];
-  return decisive === undefined ? page.lines : [...wrap('', page.clean(decisive), style.columns), ...page.lines];
+  const [failure] = style.isWhole ? decisiveWords(state) : [];
+  return failure === undefined ? page.lines : [...wrap('', page.clean(failure), style.columns), ...page.lines];
 }
 
 function addWaiting(page: Page, state: RunState, now: Milliseconds, style: ProgressStyle): void {
-  const isNarrow = style.columns < narrow;
-  page.section(fit(waitHead(state, now, isNarrow), style));
+  const isNarrow = style.columns < narrowColumns;
+  page.section(fitToTerminal(waitHead(state, now, isNarrow), style));
 
   const unmet = unmetPrerequisites(state);
   // If all of corosync's prerequisites are met, the view shows what else delays its start. Prerequisites that only
   // later services need are not listed, because they delay nothing yet.
   if (!unmet.some(isAtTheGate)) {
     const lines = present(holdUpWords(state, now)).flatMap(text => wrap('  ', page.clean(text), style.columns));
-    page.add(...lines.slice(0, style.most).map(line => fit(line, style)));
+    page.add(...lines.slice(0, style.most).map(line => fitToTerminal(line, style)));
     return;
   }
 
-  const isTall = isNarrow || unmet.some(({ planned }) => widthOf(planned.name) > longestName);
+  const isTall = isNarrow || unmet.some(({ planned }) => widthOf(planned.name) > maxNameWidth);
   const fitting = Math.max(1, Math.floor(style.most / (isTall ? 2 : 1)));
   const shown = unmet.slice(0, unmet.length > fitting ? Math.max(1, fitting - 1) : fitting).map(row => {
     const limit = [timeWords(row, state, now), ...marksOf(row.planned)].join(', ');
     return { name: page.clean(row.planned.name), limit, seen: described(row.planned.description, lastSeen(row)) };
   });
 
-  const names = page.widest(shown, longestName);
+  const names = page.widest(shown, maxNameWidth);
   const limits = Math.min(24, Math.max(...shown.map(({ limit }) => widthOf(limit))));
   const indent = isNarrow ? '' : '  ';
   for (const { name, limit, seen } of shown) {
     const head = `  ${padEnd(name, names)}  ${padEnd(limit, limits)}  `;
-    if (isTall) page.add(fit(`${indent}${name} ${limit}`, style), fit(`${indent}  ${seen}`, style));
+    if (isTall) page.add(fitToTerminal(`${indent}${name} ${limit}`, style), fitToTerminal(`${indent}  ${seen}`, style));
     else if (style.isWhole) page.say(head, seen);
-    else page.add(fit(head + seen, style));
+    else page.add(fitToTerminal(head + seen, style));
   }
 
   const more = unmet.slice(shown.length).map(({ planned }) => planned.name);
-  if (more.length > 0) page.add(fit(`  and ${more.length} more: ${joinNames(more, 6)}`, style));
+  if (more.length > 0) page.add(fitToTerminal(`  and ${more.length} more: ${joinNames(more, 6)}`, style));
 }
 
 function addStarting(page: Page, state: RunState, now: Milliseconds, { most, ...style }: ProgressStyle): void {
   const busy = state.services.rows().filter(isBusy);
-  const blocks = busy.slice(0, most).map(row => linesOfService(describeService(row, state, now), style));
+  const blocks = busy.slice(0, most).map(row => wrapServiceProgress(describeService(row, state, now), style));
   const share = blocks.flat().length > most ? Math.floor(most / blocks.length) : most;
 
-  page.section(fit(startHead(state, now), style));
+  page.section(fitToTerminal(startHead(state, now), style));
   for (const lines of blocks) {
     // The starting services share the available terminal lines equally. If a service's text needs more lines, the rest
     // is appended to its last line and cut at the terminal's width.
     const rest = lines.splice(share).map(line => line.trimStart());
-    page.add(...lines.with(-1, [lines.at(-1), ...rest].join(' ')).map(line => fit(line, style)));
+    page.add(...lines.with(-1, [lines.at(-1), ...rest].join(' ')).map(line => fitToTerminal(line, style)));
   }
 }
 
@@ -112,14 +112,14 @@ function addStarting(page: Page, state: RunState, now: Milliseconds, { most, ...
  * Formats what a starting service is doing, and the last detail known about it. If both do not fit on one line, the
  * detail moves below instead of being cut, because it appears nowhere else.
  */
-function linesOfService({ doing, seen }: ReturnType<typeof describeService>, style: Style): string[] {
-  const [what, detail] = [clean(doing, style), clean(seen, style)];
+function wrapServiceProgress({ activity, seen }: ReturnType<typeof describeService>, style: Style): string[] {
+  const [what, detail] = [clean(activity, style), clean(seen, style)];
   const whole = detail === '' ? `  ${what}` : `  ${what}: ${detail}`;
   if (widthOf(whole) <= style.columns) return [whole];
   const below = [detail === '' ? what : `${what}:`, detail].flatMap(text => wrap('    ', text, style.columns));
   return below.filter(line => line !== '').map((line, index) => (index === 0 ? line.slice(2) : line));
 }
 
-function fit(line: string, style: Style): string {
+function fitToTerminal(line: string, style: Style): string {
   return cut(clean(line, style), style.columns, style);
 }

@@ -36,14 +36,14 @@ export interface Live {
 }
 
 /** The view shows whole seconds, so it is redrawn once a second. */
-const tick: Milliseconds = 1000;
+const redrawIntervalMs: Milliseconds = 1000;
 /**
  * If two redraws are further apart than this, muster assumes that it was suspended with Ctrl-Z. The shell has written
  * to the terminal since, so the view continues below that output.
  */
-const suspended: Milliseconds = 2000;
+const suspendThresholdMs: Milliseconds = 2000;
 /** The least time between two drawings, because events come in bursts. */
-const pause: Milliseconds = 50;
+const minDrawIntervalMs: Milliseconds = 50;
 
 export function startLive({ screen: opening, write, style, clock }: LiveOptions): Live {
   const closing = new AbortController();
@@ -52,29 +52,31 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
   opening.catch(logError);
 
   let state = initialState;
-  let offset = 0;
-  const narrated: Narrated[] = [];
-  const printed: string[] = [];
+  let clockOffset = 0;
+  const pendingEvents: FormattedEvent[] = [];
+  const pendingMessages: string[] = [];
   let wake: AbortController | undefined;
   let drawnAt = clock.now();
 
-  const draw = (screen: Screen, frame: boolean) => {
+  const draw = (screen: Screen, hasFrame: boolean) => {
     const current = style();
     const now = clock.now();
-    if (now - drawnAt > suspended) screen.leave();
+    if (now - drawnAt > suspendThresholdMs) screen.leave();
     drawnAt = now;
-    const lines = [...permanentLines(narrated.splice(0), new Page(current)), ...printed.splice(0)];
-    screen.draw(lines, frame ? liveFrame(state, now - offset, current) : [], current.columns);
+    const lines = [...renderPermanentLines(pendingEvents.splice(0), new Page(current)), ...pendingMessages.splice(0)];
+    screen.draw(lines, hasFrame ? liveFrame(state, now - clockOffset, current) : [], current.columns);
   };
 
-  const run = async () => {
+  const drawUntilClosed = async () => {
     const screen = await opening;
     while (!closing.signal.aborted) {
       draw(screen, true);
-      await clock.sleep(pause, closing.signal);
-      if (narrated.length > 0 || printed.length > 0) continue;
+      await clock.sleep(minDrawIntervalMs, closing.signal);
+      if (pendingEvents.length > 0 || pendingMessages.length > 0) continue;
       wake = new AbortController();
-      await clock.sleep(tick - pause, AbortSignal.any([wake.signal, closing.signal])).catch(logError);
+      await clock
+        .sleep(redrawIntervalMs - minDrawIntervalMs, AbortSignal.any([wake.signal, closing.signal]))
+        .catch(logError);
       wake = undefined;
     }
   };
@@ -82,7 +84,7 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
   const drawSoon = () => {
     // Errors of the drawing loop are ignored, because neither a lost terminal nor closing the view may disturb the
     // cluster's start.
-    drawing ??= run().catch(logError);
+    drawing ??= drawUntilClosed().catch(logError);
     wake?.abort();
   };
 
@@ -90,8 +92,8 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
     sink(event) {
       const before = state;
       state = apply(state, event);
-      if (event.type === 'run-started') offset = clock.now() - event.at;
-      narrated.push({ event, lines: withAdvice(event, narrate(event, before, state)) });
+      if (event.type === 'run-started') clockOffset = clock.now() - event.at;
+      pendingEvents.push({ event, lines: withAdvice(event, narrate(event, before, state)) });
       drawSoon();
     },
     err(text) {
@@ -99,7 +101,7 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
         write(text);
         return;
       }
-      printed.push(...text.trimEnd().split('\n'));
+      pendingMessages.push(...text.trimEnd().split('\n'));
       drawSoon();
     },
     async close() {
@@ -110,7 +112,7 @@ export function startLive({ screen: opening, write, style, clock }: LiveOptions)
   };
 }
 
-interface Narrated {
+interface FormattedEvent {
   readonly event: RunEvent;
   readonly lines: readonly Line[];
 }
@@ -132,15 +134,19 @@ const shownByFrame: ReadonlySet<RunEvent['type']> = new Set<RunEvent['type']>([
 ]);
 
 /** If more prerequisites than this are met at once, they share one line. */
-const mostMetLines = 8;
+const maxMetLines = 8;
 
-function permanentLines(narrated: readonly Narrated[], page: Page): string[] {
-  const met = narrated.flatMap(({ event }) => (event.type === 'prerequisite-met' ? [event.name] : []));
-  const many = met.length > mostMetLines;
-  if (many) page.add(page.clean(`${met.length} prerequisites met: ${joinNames(met, 5)}`));
+function renderPermanentLines(pendingEvents: readonly FormattedEvent[], page: Page): string[] {
+  const met = pendingEvents.flatMap(({ event }) => (event.type === 'prerequisite-met' ? [event.name] : []));
+  const areMetSummarized = met.length > maxMetLines;
+  if (areMetSummarized) page.add(page.clean(`${met.length} prerequisites met: ${joinNames(met, 5)}`));
 
-  for (const { event, lines } of narrated) {
-    if (shownByFrame.has(event.type) || isLeftToTheReport(event) || (many && event.type === 'prerequisite-met'))
+  for (const { event, lines } of pendingEvents) {
+    if (
+      shownByFrame.has(event.type) ||
+      isLeftToTheReport(event) ||
+      (areMetSummarized && event.type === 'prerequisite-met')
+    )
       continue;
     for (const { level, text } of lines) {
       const folded = foldLine(page.clean(text), page.style.columns);

@@ -46,8 +46,8 @@ export async function openScreen(write: (text: string) => void): Promise<Screen>
       // Permanent lines bypass log-update, because it would insert hard line breaks into long ones.
       drawing += permanent.map(line => `${line}\n`).join('');
       if (frame.length > 0) update(frame.join('\n'));
-      if (drawing !== '') write(`${clearBroken(rows, columns)}${drawing}`);
-      rows = frame.flatMap(line => broken(widthOf(stripVTControlCharacters(line)), columns));
+      if (drawing !== '') write(`${eraseRewrappedRows(rows, columns)}${drawing}`);
+      rows = frame.flatMap(line => splitIntoRowWidths(widthOf(stripVTControlCharacters(line)), columns));
     },
     leave() {
       update.done();
@@ -61,15 +61,15 @@ export async function openScreen(write: (text: string) => void): Promise<Screen>
  * wraps them into more rows than the log-update package wrote and would erase. The sequences also erase an echoed ^C on
  * the cursor's row.
  */
-function clearBroken(rows: readonly number[], columns: number): string {
+function eraseRewrappedRows(rows: readonly number[], columns: number): string {
   if (rows.length === 0) return '';
-  const more = rows.flatMap(width => broken(width, columns)).length - rows.length;
+  const more = rows.flatMap(width => splitIntoRowWidths(width, columns)).length - rows.length;
   return `\r\u001b[2K${'\u001b[1A\u001b[2K'.repeat(more)}`;
 }
 
 /** Returns the widths of the rows that a line takes on the terminal. */
-function broken(width: number, columns: number): number[] {
+function splitIntoRowWidths(width: number, columns: number): number[] {
   const whole = Math.max(1, columns);
   if (width <= whole) return [width];
-  return [whole, ...broken(width - whole, columns)];
+  return [whole, ...splitIntoRowWidths(width - whole, columns)];
 }

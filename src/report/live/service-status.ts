@@ -18,7 +18,7 @@ import { obstacleWords, outcomeMeaning, outcomeWords, stopMeaning } from '../phr
 import { noLimit, sinceBoot } from '../phrases/phase.ts';
 import { describeNow } from '../phrases/run.ts';
 
-export interface StatusNotifierOptions {
+interface StatusNotifierOptions {
   /** Sends assignments such as `STATUS=…` to systemd, as sd_notify(3) does. The promise never rejects. */
   readonly notify: (assignments: readonly string[]) => Promise<void>;
   readonly clock: Clock;
@@ -26,7 +26,7 @@ export interface StatusNotifierOptions {
   readonly longest: (deadline: Milliseconds) => Milliseconds;
 }
 
-export interface StatusNotifier {
+interface StatusNotifier {
   readonly sink: EventSink;
   /**
    * Sends the run's outcome to systemd as the final status line. Resolves when it is sent and the periodic updates have
@@ -39,30 +39,30 @@ export interface StatusNotifier {
  * muster waits this long after an event before it updates systemd's status line. So one update covers a burst of
  * events, and urgent work goes first.
  */
-const gathering: Milliseconds = 250;
+const debounceMs: Milliseconds = 250;
 /** The least time between two status messages to systemd, because muster has to run a program for each. */
-const pause: Milliseconds = 1000;
+const minSendIntervalMs: Milliseconds = 1000;
 /**
  * The shortest and the longest interval at which muster refreshes the elapsed time in `systemctl status`. Refreshes are
  * frequent at first, while people watch, and rare later, because each costs 9 ms of CPU.
  */
-const soonest: Milliseconds = 10_000;
-const latest: Milliseconds = 120_000;
+const minRefreshMs: Milliseconds = 10_000;
+const maxRefreshMs: Milliseconds = 120_000;
 /**
  * The interval between refreshes of the status line is this fraction of the run's elapsed time. So it grows to two
  * minutes after ten minutes.
  */
-const share = 1 / 5;
+const refreshShare = 1 / 5;
 /**
  * Each status message asks systemd (EXTEND_TIMEOUT_USEC=) to give muster.service this much more time to start, however
  * short TimeoutStartSec= is.
  */
-const extension: Milliseconds = 600_000;
+const timeoutExtensionMs: Milliseconds = 600_000;
 /**
  * muster keeps extending the start timeout of muster.service for this long, or for twice the run's longest possible
  * duration if that is more. It then stops, so that a hung run cannot block the boot.
  */
-const leastBound: Milliseconds = 3 * 3_600_000;
+const minExtensionPeriodMs: Milliseconds = 3 * 3_600_000;
 
 /**
  * Reports changes to systemd at most once a second, and the outcome at the end. It updates the elapsed time every ten
@@ -71,56 +71,60 @@ const leastBound: Milliseconds = 3 * 3_600_000;
 export function createStatusNotifier({ notify, clock, longest }: StatusNotifierOptions): StatusNotifier {
   const closing = new AbortController();
   let state = initialState;
-  let offset: Milliseconds = 0;
-  let changed = false;
+  let clockOffset: Milliseconds = 0;
+  let hasChanged = false;
   let wake: AbortController | undefined;
 
   const sendStatus = async () => {
-    changed = false;
+    hasChanged = false;
     const { run, stop, end } = state;
-    const now = clock.now() - offset;
+    const now = clock.now() - clockOffset;
     if (!run) return;
 
-    const mayLast = Math.max(leastBound, 2 * longest(run.deadline));
+    const mayLast = Math.max(minExtensionPeriodMs, 2 * longest(run.deadline));
     // Once muster is told to stop, EXTEND_TIMEOUT_USEC= would extend TimeoutStopSec= too. So muster then sends it only
     // while it is stopping cluster services, because pacemaker alone may take half an hour.
     const isRollingBack = state.services.rows().some(({ status }) => status === 'stopping');
-    const extend = (!stop || isRollingBack) && !end && now - run.at < mayLast;
+    const shouldExtend = (!stop || isRollingBack) && !end && now - run.at < mayLast;
 
-    await notify(present(`STATUS=${statusLine(state, now)}`, extend && `EXTEND_TIMEOUT_USEC=${extension * 1000}`));
+    await notify(
+      present(`STATUS=${statusLine(state, now)}`, shouldExtend && `EXTEND_TIMEOUT_USEC=${timeoutExtensionMs * 1000}`),
+    );
   };
 
   const sleep = (duration: Milliseconds, signals: readonly AbortSignal[]) =>
     clock.sleep(duration, AbortSignal.any([closing.signal, ...signals])).catch(logError);
 
-  const follow = async () => {
+  const sendUntilClosed = async () => {
     for (;;) {
-      await sleep(gathering, []);
+      await sleep(debounceMs, []);
       if (closing.signal.aborted) break;
       await sendStatus();
-      await sleep(pause - gathering, []);
-      if (changed) continue;
+      await sleep(minSendIntervalMs - debounceMs, []);
+      if (hasChanged) continue;
 
       wake = new AbortController();
-      const elapsed = clock.now() - offset - (state.run?.at ?? 0);
-      await sleep(Math.min(latest, Math.max(soonest, elapsed * share)) - pause, [wake.signal]);
+      const elapsed = clock.now() - clockOffset - (state.run?.at ?? 0);
+      await sleep(Math.min(maxRefreshMs, Math.max(minRefreshMs, elapsed * refreshShare)) - minSendIntervalMs, [
+        wake.signal,
+      ]);
       wake = undefined;
     }
-    if (changed) await sendStatus();
+    if (hasChanged) await sendStatus();
   };
-  let following: Promise<void> | undefined;
+  let sending: Promise<void> | undefined;
 
   return {
     sink(event) {
       state = apply(state, event);
-      if (event.type === 'run-started') offset = clock.now() - event.at;
-      changed = true;
-      following ??= follow();
+      if (event.type === 'run-started') clockOffset = clock.now() - event.at;
+      hasChanged = true;
+      sending ??= sendUntilClosed();
       wake?.abort();
     },
     async close() {
       closing.abort();
-      await following;
+      await sending;
     },
   };
 }
@@ -128,7 +132,7 @@ export function createStatusNotifier({ notify, clock, longest }: StatusNotifierO
 /**
  * The status line is cut to this many columns, because `systemctl status` puts a label before it and does not wrap it.
  */
-const columns = 120;
+const maxColumns = 120;
 
 /**
  * Describes the run in one line for `systemctl status`: what it waits for and since when, or how it ended. `now` uses
@@ -136,22 +140,22 @@ const columns = 120;
  */
 export function statusLine(state: RunState, now: Milliseconds): string {
   // The status line is cut with `...` instead of a Unicode ellipsis, because a serial console may lack UTF-8.
-  return cut(safeLine(withoutLogs(describe(state, now), state)), columns, { utf8: false });
+  return cut(safeLine(redactLogQuotes(describeRun(state, now), state)), maxColumns, { utf8: false });
 }
 
 /** systemd shows the status line to every user. */
-function withoutLogs(text: string, { services }: RunState): string {
+function redactLogQuotes(text: string, { services }: RunState): string {
   const logs = services.rows().flatMap(({ log, attempts }) => [log, ...attempts.map(attempt => attempt.log)]);
   return logRemover(logs)(text);
 }
 
-function describe(state: RunState, now: Milliseconds): string {
+function describeRun(state: RunState, now: Milliseconds): string {
   const { run, end, held, stop } = state;
   if (!run) return '';
   if (!end) {
     const text = held ? describeHeld(held) : describeNow(state, now);
     const isOnlyStarting = !held && state.gatePassedAt !== undefined && run.earlier?.isOver === false;
-    return present(stop && stopMeaning[stop.cause], isOnlyStarting && waitedWords(state), text).join('; ');
+    return present(stop && stopMeaning[stop.cause], isOnlyStarting && describeBootWait(state), text).join('; ');
   }
 
   // The final status line stays for the whole boot, but a problem of the running cluster may be gone in seconds. So the
@@ -162,11 +166,11 @@ function describe(state: RunState, now: Milliseconds): string {
   const took = formatDuration(sinceBoot(state, end.at));
   if (end.exitCode === restartStatus && run.trigger === 'boot')
     return `still waiting after ${took}, ${noLimit}: ${reason}`;
-  const waited = run.earlier ? prefixed('; ', waitedWords(state)) : '';
+  const waited = run.earlier ? prefixed('; ', describeBootWait(state)) : '';
   return `${outcomeWords(end)} after ${took}: ${reason}${waited}`;
 }
 
-function waitedWords(state: RunState): string {
+function describeBootWait(state: RunState): string {
   const report = toReport(state);
   return prefixed('the boot waited ', longestWaitWords(report && bootOf(report)));
 }
@@ -177,6 +181,6 @@ function waitedWords(state: RunState): string {
  */
 function describeHeld({ reason, advice, step = advice }: Omit<NonNullable<RunState['held']>, 'type'>): string {
   const tail = step === '' ? '' : `; ${safeLine(step)}`;
-  const room = Math.max(20, columns - 'HELD: '.length - widthOf(tail));
+  const room = Math.max(20, maxColumns - 'HELD: '.length - widthOf(tail));
   return `HELD: ${cut(safeLine(reason), room, { utf8: false })}${tail}`;
 }

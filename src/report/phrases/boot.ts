@@ -4,48 +4,48 @@ import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { prefixed } from '../text/layout.ts';
 import { shortestWait } from './phase.ts';
 
-/** A boot is told with at most this many causes, and without those that are shorter than `shortestWait`. */
-const mostCauses = 3;
+/** The summary of a boot names at most this many causes, and none that is shorter than `shortestWait`. */
+const maxCauses = 3;
 
-const lengthOf = ({ fromMs, toMs }: BootWait): Milliseconds => toMs - fromMs;
+const getWaitLength = ({ fromMs, toMs }: BootWait): Milliseconds => toMs - fromMs;
 
 /** Returns the waits that explain the boot, in order of time. Of two waits at once, the one that ended last counts. */
 export function causesOf(waits: readonly BootWait[]): BootWait[] {
   const causes: BootWait[] = [];
   let cursor = Infinity;
   for (;;) {
-    const begun = waits.flatMap(one => (one.fromMs < cursor ? { ...one, toMs: Math.min(one.toMs, cursor) } : []));
-    const [last] = begun.sort((one, other) => other.toMs - one.toMs || one.fromMs - other.fromMs);
+    const begun = waits.flatMap(wait => (wait.fromMs < cursor ? { ...wait, toMs: Math.min(wait.toMs, cursor) } : []));
+    const [last] = begun.sort((a, b) => b.toMs - a.toMs || a.fromMs - b.fromMs);
     if (!last) return causes.reverse();
     causes.push(last);
     cursor = last.fromMs;
   }
 }
 
-function mainCauses({ waits }: BootSoFar, most: number): BootWait[] {
-  const causes = causesOf(waits).filter(one => lengthOf(one) >= shortestWait);
-  const longest = causes.toSorted((one, other) => lengthOf(other) - lengthOf(one)).slice(0, most);
-  return causes.filter(one => longest.includes(one));
+function findMainCauses({ waits }: BootSoFar, limit: number): BootWait[] {
+  const causes = causesOf(waits).filter(wait => getWaitLength(wait) >= shortestWait);
+  const longest = causes.toSorted((a, b) => getWaitLength(b) - getWaitLength(a)).slice(0, limit);
+  return causes.filter(wait => longest.includes(wait));
 }
 
-function causeWords(wait: BootWait): string {
+function describeCause(wait: BootWait): string {
   const words = {
     prerequisite: `for ${wait.name}`,
     held: 'for a release',
     failed: `after ${wait.name || 'the start'} had failed`,
     stopped: 'for a new start',
   };
-  return `${formatDuration(lengthOf(wait))} ${words[wait.kind]}`;
+  return `${formatDuration(getWaitLength(wait))} ${words[wait.kind]}`;
 }
 
 /** Names the boot's longest wait, as in `2h 55min for san`. The text is empty if the boot did not wait. */
 export function longestWaitWords(boot: BootSoFar | undefined): string {
-  const [longest] = boot ? mainCauses(boot, 1) : [];
-  return longest ? causeWords(longest) : '';
+  const [longest] = boot ? findMainCauses(boot, 1) : [];
+  return longest ? describeCause(longest) : '';
 }
 
-/** Returns the labelled lines that tell a boot's wait, such as `Waited` with `2h 55min for san: connection refused`. */
+/** Returns the labelled lines that describe a boot's wait, such as `Waited` with `2h 55min for san: connection refused`. */
 export function bootLines(boot: BootSoFar): Readonly<Record<'Waited' | 'Until', string>> {
-  const causes = mainCauses(boot, mostCauses).map(one => causeWords(one) + prefixed(': ', one.detail));
+  const causes = findMainCauses(boot, maxCauses).map(wait => describeCause(wait) + prefixed(': ', wait.detail));
   return { Waited: causes.join('; then '), Until: boot.endedBy };
 }

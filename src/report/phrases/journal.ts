@@ -78,20 +78,21 @@ export function isLeftToTheReport(event: RunEvent): boolean {
  * the log says.
  */
 export function narrate(event: RunEvent, before: RunState, after: RunState): Line[] {
-  if (event.type === 'prerequisite-watched' && before.waitBeganAt === undefined) return say('info', waitWords(after));
-  if ('name' in event) return prerequisiteLines(event, before, after);
-  return 'unit' in event ? serviceLines(event, before, after) : runLines(event, before, after);
+  if (event.type === 'prerequisite-watched' && before.waitBeganAt === undefined)
+    return toLines('info', announceWait(after));
+  if ('name' in event) return formatPrerequisiteEvent(event, before, after);
+  return 'unit' in event ? formatServiceEvent(event, before, after) : formatRunEvent(event, before, after);
 }
 
 /**
  * Turns each text into a log line of the given level. Empty and false texts are dropped, so that callers can write
  * `condition && text`.
  */
-function say(level: Line['level'], ...texts: (string | false)[]): Line[] {
+function toLines(level: Line['level'], ...texts: (string | false)[]): Line[] {
   return present(...texts).map(text => ({ level, text }));
 }
 
-function sayWithAdvice(level: Line['level'], text: string, advice = ''): Line[] {
+function toLineWithAdvice(level: Line['level'], text: string, advice = ''): Line[] {
   return [{ level, text, advice }];
 }
 
@@ -102,93 +103,97 @@ function sayWithAdvice(level: Line['level'], text: string, advice = ''): Line[] 
 export function withAdvice(event: RunEvent, lines: readonly Line[]): Line[] {
   const subject = 'name' in event ? event.name : '';
   return lines.flatMap(({ level, text, advice = '' }) => {
-    if (subject !== '' && !hasCommand(advice)) return say(level, text + prefixed('; ', advice));
-    return say(level, text, ...logSteps(advice, subject));
+    if (subject !== '' && !hasCommand(advice)) return toLines(level, text + prefixed('; ', advice));
+    return toLines(level, text, ...logSteps(advice, subject));
   });
 }
 
-/** Returns the time of the boot's first attempt, on the clock of this run's events. */
+/** Returns the time of the boot's first invocation, on the clock of this run's events. */
 export function beginOf({ run }: RunState): Milliseconds {
   return (run?.at ?? 0) - (run?.attempt?.triedMs ?? 0);
 }
 
 type EventOf<Type extends RunEvent['type']> = Extract<RunEvent, { type: Type }>;
 
-function prerequisiteLines(event: PrerequisiteEvent, before: RunState, after: RunState): Line[] {
+function formatPrerequisiteEvent(event: PrerequisiteEvent, before: RunState, after: RunState): Line[] {
   const { name } = event;
   const { prerequisites, run } = after;
-  const [was, row] = [before.prerequisites.get(name), prerequisites.get(name)];
-  if (!was || !row) return [];
+  const [previous, row] = [before.prerequisites.get(name), prerequisites.get(name)];
+  if (!previous || !row) return [];
 
   switch (event.type) {
     case 'prerequisite-watched':
       return [];
     case 'prerequisite-observed':
-      return observedLines(event, was, row);
+      return formatObserved(event, previous, row);
     case 'prerequisite-met':
-      return metLines(event, row, after);
+      return formatMet(event, row, after);
     case 'prerequisite-lost':
-      return lostLines(event, row);
+      return formatLost(event, row);
     case 'prerequisite-broken':
-      return sayWithAdvice(levelOf(row), `${name}: broken${optionalMark(row)}: ${event.reason}`, row.observation?.hint);
+      return toLineWithAdvice(
+        getFailureLevel(row),
+        `${name}: broken${optionalMark(row)}: ${event.reason}`,
+        row.observation?.hint,
+      );
     case 'prerequisite-late':
-      return lateLines(event, row, run?.deadline ?? 0);
+      return formatLate(event, row, run?.deadline ?? 0);
     case 'prerequisite-skipped':
-      return skippedLines(event, was, after);
+      return formatSkipped(event, previous, after);
   }
 }
 
-function skippedLines(
+function formatSkipped(
   { name, at, reason, by }: EventOf<'prerequisite-skipped'>,
-  was: PrerequisiteState,
+  previous: PrerequisiteState,
   state: RunState,
 ): Line[] {
-  const waited = was.status === 'watched' ? waitedFor(was, state, at) : 0;
+  const waited = previous.status === 'watched' ? waitedFor(previous, state, at) : 0;
   const length = waited < shortestWait ? '' : `; muster had waited ${formatDuration(waited)} for it`;
-  return say(by === undefined ? 'info' : 'warning', `${name}: skipped: ${reason}${length}`);
+  return toLines(by === undefined ? 'info' : 'warning', `${name}: skipped: ${reason}${length}`);
 }
 
 /**
  * Returns the log lines for one check of a prerequisite. A check is logged only if it finds the prerequisite unmet for
  * a new reason. Reasons that change constantly are logged only now and then.
  */
-function observedLines(
+function formatObserved(
   { name, status, reason }: EventOf<'prerequisite-observed'>,
-  was: PrerequisiteState,
+  previous: PrerequisiteState,
   row: PrerequisiteState,
 ): Line[] {
-  const isSame = was.observation?.status === status && was.observation.reason === reason;
-  if (isSame || isToldByAnother(was, status) || row.told.untold > 0) return [];
+  const isSame = previous.observation?.status === status && previous.observation.reason === reason;
+  if (isSame || isToldByAnother(previous, status) || row.told.untold > 0) return [];
 
-  const suppressed = was.told.untold;
+  const suppressed = previous.told.untold;
   const changes = suppressed > 0 ? ` (and ${count(suppressed, 'change')} since the last such line)` : '';
-  return sayWithAdvice('info', unmetWords(name, { status, reason }) + changes, row.observation?.hint);
+  return toLineWithAdvice('info', unmetWords(name, { status, reason }) + changes, row.observation?.hint);
 }
 
 export function unmetWords(name: string, { status, reason }: Observation): string {
   return `${name}: ${status === 'unknown' ? status : phases.prerequisite}: ${reason}`;
 }
 
-function metLines({ name, at }: EventOf<'prerequisite-met'>, row: PrerequisiteState, state: RunState): Line[] {
+function formatMet({ name, at }: EventOf<'prerequisite-met'>, row: PrerequisiteState, state: RunState): Line[] {
   if (row.losses.untold > 0) return [];
   const elapsed = at - beginOf(state);
-  // The wait of a later attempt has begun with the boot.
+  // The wait of a later invocation has begun with the boot.
   const waited = state.run?.attempt ? elapsed : at - (waitBeginOf(row) ?? at);
   const when = settledWords('met', elapsed, waited);
-  return say('info', `${name}: ${when.join(', ')}${prefixed(': ', row.observation?.reason)}`);
+  return toLines('info', `${name}: ${when.join(', ')}${prefixed(': ', row.observation?.reason)}`);
 }
 
-function lostLines({ name }: EventOf<'prerequisite-lost'>, row: PrerequisiteState): Line[] {
+function formatLost({ name }: EventOf<'prerequisite-lost'>, row: PrerequisiteState): Line[] {
   const { observation, losses, lost } = row;
   if (losses.untold > 0) return [];
 
   const often = losses.count < toldAtOnce ? '' : timed(` ${times(lost)} in `, losses.lastAt - losses.firstAt);
   const rarely = losses.count === toldAtOnce ? ' (from now on reported only now and then)' : '';
   const advice = lost > 1 ? hintToRepeat(row) : observation?.hint;
-  return sayWithAdvice('warning', `${name}: lost${often}${prefixed(': ', observation?.reason)}${rarely}`, advice);
+  return toLineWithAdvice('warning', `${name}: lost${often}${prefixed(': ', observation?.reason)}${rarely}`, advice);
 }
 
-function lateLines(event: EventOf<'prerequisite-late'>, row: PrerequisiteState, deadline: Milliseconds): Line[] {
+function formatLate(event: EventOf<'prerequisite-late'>, row: PrerequisiteState, deadline: Milliseconds): Line[] {
   const { planned, observation, lost } = row;
   const often = lost > 1 ? `; lost ${times(lost)}` : '';
   const last = observation ? `last seen: ${observation.reason}${often}` : notChecked(row);
@@ -201,7 +206,7 @@ function lateLines(event: EventOf<'prerequisite-late'>, row: PrerequisiteState, 
   const limit = limits[event.limit] || limits.deadline;
 
   const fact = `${event.name}: not met ${limit}${optionalMark(row)}; ${last}`;
-  return sayWithAdvice(levelOf(row), fact, hintToRepeat(row));
+  return toLineWithAdvice(getFailureLevel(row), fact, hintToRepeat(row));
 }
 
 /**
@@ -213,7 +218,7 @@ function hintToRepeat({ observation }: PrerequisiteState): string {
   return hasCommand(hint) ? '' : hint;
 }
 
-function levelOf({ planned }: PrerequisiteState): Line['level'] {
+function getFailureLevel({ planned }: PrerequisiteState): Line['level'] {
   return planned.required ? 'error' : 'warning';
 }
 
@@ -221,7 +226,7 @@ function optionalMark({ planned }: PrerequisiteState): string {
   return planned.required ? '' : ' (optional)';
 }
 
-const skipMeaning: Readonly<Record<SkipCause, string>> = {
+const skipDescriptions: Readonly<Record<SkipCause, string>> = {
   'earlier-service': 'a service before it did not start',
   requires: 'something that it requires is missing',
   outcome: 'the cluster cannot start now',
@@ -229,10 +234,10 @@ const skipMeaning: Readonly<Record<SkipCause, string>> = {
   'dry-run': 'dry run',
 };
 
-function serviceLines(event: ServiceEvent, before: RunState, after: RunState): Line[] {
+function formatServiceEvent(event: ServiceEvent, before: RunState, after: RunState): Line[] {
   const { unit } = event;
-  const [was, row] = [before.services.get(unit), after.services.get(unit)];
-  if (!was || !row) return [];
+  const [previous, row] = [before.services.get(unit), after.services.get(unit)];
+  if (!previous || !row) return [];
 
   const at = formatDuration(event.at - beginOf(after));
   const last = row.attempts.at(-1);
@@ -240,53 +245,62 @@ function serviceLines(event: ServiceEvent, before: RunState, after: RunState): L
 
   switch (event.type) {
     case 'service-found-active':
-      return say('info', `${unit}: already running`);
+      return toLines('info', `${unit}: already running`);
     case 'service-requested':
-      return say('info', `${unit}: start requested at ${at}${event.attempt > 1 ? `, attempt ${event.attempt}` : ''}`);
+      return toLines(
+        'info',
+        `${unit}: start requested at ${at}${event.attempt > 1 ? `, attempt ${event.attempt}` : ''}`,
+      );
     case 'service-starting':
       return [];
     case 'service-attempt-ended':
-      return attemptEndedLines(event, took);
+      return formatAttemptEnded(event, took);
     case 'service-retry':
-      return say('info', `${unit}: ${nextAttempt(event.delay)}`);
+      return toLines('info', `${unit}: ${nextAttempt(event.delay)}`);
     case 'service-waiting':
-      return say('info', event.prerequisites.length > 0 && `${unit}: ${waitingWords(was, event.prerequisites)}`);
+      return toLines(
+        'info',
+        event.prerequisites.length > 0 && `${unit}: ${waitingWords(previous, event.prerequisites)}`,
+      );
     case 'service-active':
-      return say('info', `${unit}: active at ${at}, started in ${took}`);
+      return toLines('info', `${unit}: active at ${at}, started in ${took}`);
     case 'service-observed':
-      return readinessLines(event, was, row);
+      return formatReadiness(event, previous, row);
     case 'service-ready':
-      return say('info', `${unit}: ready at ${at}${prefixed(': ', event.detail)}`);
+      return toLines('info', `${unit}: ready at ${at}${prefixed(': ', event.detail)}`);
     case 'service-failed':
-      return failedLines(event, row);
+      return formatFailed(event, row);
     case 'service-stopping':
-      return say('warning', `${unit}: ${phases.stop}${timed(', which may take ', event.limit)}`);
+      return toLines('warning', `${unit}: ${phases.stop}${timed(', which may take ', event.limit)}`);
     case 'service-stopped':
-      return say('info', `${unit}: stopped at ${at}`);
+      return toLines('info', `${unit}: stopped at ${at}`);
     case 'service-skipped':
-      return say(event.cause === 'dry-run' ? 'info' : 'warning', `${unit}: not started: ${skipMeaning[event.cause]}`);
+      return toLines(
+        event.cause === 'dry-run' ? 'info' : 'warning',
+        `${unit}: not started: ${skipDescriptions[event.cause]}`,
+      );
   }
 }
 
-function attemptEndedLines(event: EventOf<'service-attempt-ended'>, took: string): Line[] {
+function formatAttemptEnded(event: EventOf<'service-attempt-ended'>, took: string): Line[] {
   if (event.active) return [];
   const text = `${event.unit}: attempt ${event.attempt} ended after ${took}: ${event.detail || event.jobResult}`;
-  return say('warning', text, ...quoteLog(event.log));
+  return toLines('warning', text, ...quoteLog(event.log));
 }
 
-function readinessLines(event: EventOf<'service-observed'>, was: ServiceState, row: ServiceState): Line[] {
+function formatReadiness(event: EventOf<'service-observed'>, previous: ServiceState, row: ServiceState): Line[] {
   const { unit, status, reason } = event;
-  if (status === 'met' || (was.observed === status && was.detail === reason)) return [];
-  if (was.status === 'ready') return say('warning', `${unit}: ${phases.lost}: ${reason}`);
-  return say('info', `${unit}: ${row.status === 'active' ? `${phases.readiness}: ` : ''}${reason}`);
+  if (status === 'met' || (previous.observed === status && previous.detail === reason)) return [];
+  if (previous.status === 'ready') return toLines('warning', `${unit}: ${phases.lost}: ${reason}`);
+  return toLines('info', `${unit}: ${row.status === 'active' ? `${phases.readiness}: ` : ''}${reason}`);
 }
 
 /** Reports a failed service without repeating the detail or the log of its last attempt. */
-function failedLines({ unit, detail, log }: EventOf<'service-failed'>, { attempts }: ServiceState): Line[] {
+function formatFailed({ unit, detail, log }: EventOf<'service-failed'>, { attempts }: ServiceState): Line[] {
   const last = attempts.at(-1);
   const what = last?.detail === detail ? ` after ${count(last.number, 'attempt')}` : `: ${detail}`;
   const isSameLog = last?.log.join('\n') === log.join('\n');
-  return say('error', `${unit}: failed${what}`, ...(isSameLog ? [] : quoteLog(log)));
+  return toLines('error', `${unit}: failed${what}`, ...(isSameLog ? [] : quoteLog(log)));
 }
 
 function quoteLog(log: readonly string[]): string[] {
@@ -295,100 +309,103 @@ function quoteLog(log: readonly string[]): string[] {
 
 type WholeRunEvent = Exclude<RunEvent, PrerequisiteEvent | ServiceEvent>;
 
-function runLines(event: WholeRunEvent, before: RunState, after: RunState): Line[] {
+function formatRunEvent(event: WholeRunEvent, before: RunState, after: RunState): Line[] {
   switch (event.type) {
     case 'run-started': {
       const { version, host, prerequisites, services, dryRun, attempt } = event;
       const plan = count(prerequisites.length, 'prerequisite') + prefixed(', then ', joinNames(services));
       const dry = dryRun ? ' (dry run: nothing is started)' : '';
-      return say(
+      return toLines(
         'info',
         `muster ${version} on ${host}: ${plan}${dry}${timed('; this boot has tried for ', attempt?.triedMs)}`,
       );
     }
     case 'finding': {
       const { code, severity, message, remedy } = event.finding;
-      return sayWithAdvice(severity === 'note' ? 'info' : severity, `finding ${code}: ${message}`, remedy);
+      return toLineWithAdvice(severity === 'note' ? 'info' : severity, `finding ${code}: ${message}`, remedy);
     }
     case 'config-reloaded':
-      return say('info', reloadWords(event, before.run?.deadline ?? event.deadline));
+      return toLines('info', describeReload(event, before.run?.deadline ?? event.deadline));
     case 'config-kept':
-      return say(
+      return toLines(
         event.problems.length > 0 ? 'error' : 'warning',
         `the changed file does not apply to this run: ${event.reason}`,
       );
     case 'deadline-renewed':
       return [];
     case 'gate-blocked':
-      return say('info', event.jobs.length > 0 && `all prerequisites are met; ${queueWords(event.jobs)}`);
+      return toLines('info', event.jobs.length > 0 && `all prerequisites are met; ${queueWords(event.jobs)}`);
     case 'gate-passed':
-      return [{ level: 'info', text: gatePassedWords(after) }];
+      return [{ level: 'info', text: describeEndOfWait(after) }];
     case 'stack-found':
-      return say('warning', event.when === 'during-wait' && outsideStartWords(after));
+      return toLines('warning', event.when === 'during-wait' && describeOutsideStart(after));
     case 'stack-paused':
-      return say('info', `${phases.pause}: the cluster starts in ${formatDuration(event.delay)} at the earliest`);
+      return toLines('info', `${phases.pause}: the cluster starts in ${formatDuration(event.delay)} at the earliest`);
     case 'carrier-awaited':
-      return say('info', `${phases.carrier}, at most ${formatDuration(event.limit)}: ${event.reason}`);
+      return toLines('info', `${phases.carrier}, at most ${formatDuration(event.limit)}: ${event.reason}`);
     case 'carrier-wait-ended':
-      return carrierLines(event, before);
+      return formatCarrierWaitEnded(event, before);
     case 'stack-staggered':
-      return say('info', `all prerequisites are met; ${phases.stagger}: ${formatDuration(event.delay)}`);
+      return toLines('info', `all prerequisites are met; ${phases.stagger}: ${formatDuration(event.delay)}`);
     case 'stack-settling':
-      return say('info', `${phases.settle}: ${formatDuration(event.duration)}`);
+      return toLines('info', `${phases.settle}: ${formatDuration(event.duration)}`);
     case 'stack-retry':
-      return say('warning', `starting the stack again, attempt ${event.attempt} of ${event.of}: ${event.reason}`);
+      return toLines('warning', `starting the stack again, attempt ${event.attempt} of ${event.of}: ${event.reason}`);
     case 'cluster-observed':
       if (describeCluster(event.cluster) === describeCluster(before.cluster)) return [];
-      return say('info', prefixed('cluster: ', describeCluster(event.cluster)));
+      return toLines('info', prefixed('cluster: ', describeCluster(event.cluster)));
     case 'lone-corosync':
-      return say('warning', `${corosync}: ${loneCorosyncWords(event)}`);
+      return toLines('warning', `${corosync}: ${describeLoneCorosync(event)}`);
     case 'stop-requested':
-      return say('warning', stopMeaning[event.cause]);
+      return toLines('warning', stopMeaning[event.cause]);
     case 'diagnosis': {
       // The journal gets only the diagnosed cause and the units' states, so that it stays short. Logs and command
       // output are in `muster report -v`.
       const { cause, units } = event.diagnosis;
       const states = units.map(unit => `${unit.unit} ${factOf(unit)}`).join(', ');
       const found = cause ? `${withCode(cause)}: ${cause.seen}` : noCause;
-      return [...say('error', `diagnosis: ${found}`), ...say('info', `checked: ${states}; details: muster report -v`)];
+      return [
+        ...toLines('error', `diagnosis: ${found}`),
+        ...toLines('info', `checked: ${states}; details: muster report -v`),
+      ];
     }
     case 'run-held':
-      return sayWithAdvice('warning', `held: ${event.reason}`, event.advice);
+      return toLineWithAdvice('warning', `held: ${event.reason}`, event.advice);
     case 'run-ended': {
       const { at, outcome, reason, advice } = event;
       const took = formatDuration(at - beginOf(before));
       const level = ({ good: 'info', doubtful: 'warning', bad: 'error', none: 'info' } as const)[toneOf(outcome)];
       const word = outcomeWords({ outcome, trigger: before.run?.trigger });
-      return sayWithAdvice(level, `${word} after ${took}: ${reason || outcomeMeaning[outcome]}`, advice);
+      return toLineWithAdvice(level, `${word} after ${took}: ${reason || outcomeMeaning[outcome]}`, advice);
     }
   }
 }
 
-function outsideStartWords(state: RunState): string {
+function describeOutsideStart(state: RunState): string {
   const unmet = unmetPrerequisites(state).filter(row => isAtTheGate(row) && row.planned.required && row.observation);
   const names = unmet.map(({ planned }) => planned.name);
   const cause = names.length > 0 ? describeBypass('during-wait', names) : startedOutside;
   return `the wait has ended after ${formatDuration(state.at - beginOf(state))}, because ${cause}`;
 }
 
-function carrierLines({ at, isTimeOver }: EventOf<'carrier-wait-ended'>, { carrierWait }: RunState): Line[] {
+function formatCarrierWaitEnded({ at, isTimeOver }: EventOf<'carrier-wait-ended'>, { carrierWait }: RunState): Line[] {
   if (!carrierWait) return [];
   const took = formatDuration(at - carrierWait.at);
-  if (isTimeOver) return say('warning', `${carrierWait.reason} after ${took}, so muster continues without one`);
-  return say('info', `the wait for a carrier has ended after ${took}`);
+  if (isTimeOver) return toLines('warning', `${carrierWait.reason} after ${took}, so muster continues without one`);
+  return toLines('info', `the wait for a carrier has ended after ${took}`);
 }
 
-function loneCorosyncWords({ state, detail }: EventOf<'lone-corosync'>): string {
+function describeLoneCorosync({ state, detail }: EventOf<'lone-corosync'>): string {
   if (state === 'left') return `left running without pacemaker: ${detail}`;
   return state === 'stopped' ? 'stopped' : `${phases.stop}: ${detail}`;
 }
 
 /** The log line that announces the wait for prerequisites names at most this many of them. */
-const mostAwaited = 20;
-const mostChanged = 10;
+const maxAwaitedNames = 20;
+const maxChangedNames = 10;
 
 /** Builds the log line that announces which prerequisites the run will wait for, and for how long at most. */
-function waitWords({ run, prerequisites, isStackFound }: RunState): string {
+function announceWait({ run, prerequisites, isStackFound }: RunState): string {
   const planned = prerequisites.rows().flatMap(row => (row.status === 'skipped' ? [] : row.planned));
   // If cluster services are already running, muster checks each prerequisite only once and does not wait.
   if (isStackFound) return `checking ${count(planned.length, 'prerequisite')} once, without waiting`;
@@ -396,12 +413,14 @@ function waitWords({ run, prerequisites, isStackFound }: RunState): string {
   const { trigger = 'manual', deadline = 0 } = run ?? {};
   const awaited = planned.filter(isForCorosync);
   const isEndless = trigger !== 'manual' && awaited.some(({ required }) => required);
-  const first = awaited.map(one => awaitedWords(one, isEndless ? limitAtBoot(one, deadline) : one.timeout));
+  const first = awaited.map(prerequisite =>
+    describeAwaited(prerequisite, isEndless ? limitAtBoot(prerequisite, deadline) : prerequisite.timeout),
+  );
   const units = joinNames([...new Set(planned.flatMap(({ requiredBy }) => requiredBy))], mostNamed);
   const later = prefixed(`; ${count(planned.length - first.length, 'more prerequisite')} only for `, units);
   if (first.length === 0) return `nothing to wait for before corosync${later}`;
 
-  const names = joinNames(first, mostAwaited) + later;
+  const names = joinNames(first, maxAwaitedNames) + later;
   if (isEndless) return `waiting, with ${noLimit}, for ${names}`;
   return `waiting at most ${formatDuration(deadline)} until all of these are met: ${names}`;
 }
@@ -410,17 +429,17 @@ function limitAtBoot({ required, timeout }: AnnouncedPrerequisite, deadline: Mil
   return required ? undefined : Math.min(timeout ?? Infinity, deadline);
 }
 
-function awaitedWords(planned: AnnouncedPrerequisite, limit: Milliseconds | undefined): string {
+function describeAwaited(planned: AnnouncedPrerequisite, limit: Milliseconds | undefined): string {
   const { name, kind, description, text, required } = planned;
   const what = described(description, kind === 'corosync-config' ? 'a valid corosync.conf' : text);
   return name + inBrackets([what + timed(', at most ', limit), ...marksOf({ required })]);
 }
 
-function gatePassedWords(state: RunState): string {
+function describeEndOfWait(state: RunState): string {
   const all = state.prerequisites.rows();
   const rows = all.filter(isAtTheGate);
   if (rows.length === 0) return `nothing to wait for${all.length === 0 ? '' : ' before corosync'}`;
-  // A later attempt does not know when the others were met, so it cannot name the last one.
+  // A later invocation does not know when the others were met, so it cannot name the last one.
   if (state.run?.attempt) {
     const missing = rows.flatMap(({ status, planned }) => (status === 'met' ? [] : planned.name));
     const without = prefixed('; continued without ', joinNames(missing, mostNamed));
@@ -437,13 +456,13 @@ function gatePassedWords(state: RunState): string {
   return gateWords(settled, ` prerequisites${rows.length < all.length ? forCorosync : ''}`);
 }
 
-function reloadWords(event: EventOf<'config-reloaded'>, was: Milliseconds): string {
+function describeReload(event: EventOf<'config-reloaded'>, previous: Milliseconds): string {
   const facts = present(
-    prefixed('new: ', joinNames(event.added, mostChanged)),
-    prefixed('changed, so checked again: ', joinNames(event.changed, mostChanged)),
-    prefixed('removed: ', joinNames(event.removed, mostChanged)),
-    was !== event.deadline && `deadline: ${formatDuration(event.deadline)} instead of ${formatDuration(was)}`,
+    prefixed('new: ', joinNames(event.added, maxChangedNames)),
+    prefixed('changed, so checked again: ', joinNames(event.changed, maxChangedNames)),
+    prefixed('removed: ', joinNames(event.removed, maxChangedNames)),
+    previous !== event.deadline && `deadline: ${formatDuration(event.deadline)} instead of ${formatDuration(previous)}`,
   );
   const what = facts.join('; ') || 'nothing that this run waits for has changed';
-  return `the file was read again (${joinNames(event.sources, mostChanged)}): ${what}`;
+  return `the file was read again (${joinNames(event.sources, maxChangedNames)}): ${what}`;
 }

@@ -29,7 +29,7 @@ export const outcomeMeaning: Readonly<Record<Outcome, string>> = {
  * Replaces the descriptions of the outcomes `ready` and `degraded` in a dry run. It starts nothing, so it cannot claim
  * that every service works.
  */
-const dryRunMeaning: Readonly<Partial<Record<Outcome, string>>> = {
+const dryRunDescriptions: Readonly<Partial<Record<Outcome, string>>> = {
   ready: 'nothing was started, and nothing is in the way',
   degraded: 'nothing was started, and only something optional or skipped is missing',
 };
@@ -49,8 +49,8 @@ export function meaningOf(outcome: Outcome, report: Report): string {
   if (outcome === 'late' && report.trigger === 'boot') return `muster keeps waiting, with ${noLimit}`;
   if (outcome === 'late' && report.trigger === 'rehearsal') return 'the rehearsal ends here, but a boot keeps waiting';
 
-  const missing = missingIn(report);
-  if (missing === '') return (dryRun ? dryRunMeaning[outcome] : undefined) ?? outcomeMeaning[outcome];
+  const missing = describeMissing(report);
+  if (missing === '') return (dryRun ? dryRunDescriptions[outcome] : undefined) ?? outcomeMeaning[outcome];
   const which = services.every(({ state }) => state === 'ready') ? 'every' : 'every required';
   return `${dryRun ? 'nothing was started' : `${which} service works`}; missing: ${missing}`;
 }
@@ -74,10 +74,10 @@ export function obstacleWords(findings: Report['findings']): Readonly<Record<'ef
   };
 }
 
-function missingIn(report: Report): string {
+function describeMissing(report: Report): string {
   const { outcome, prerequisites, services, events } = report;
   if (outcome !== 'degraded') return '';
-  const onRequest = skippedOnRequest(events);
+  const onRequest = findSkippedOnRequest(events);
   const unmet = new Set(unmetWhileUp(report).map(({ name }) => name));
   const names = prerequisites.flatMap(({ name, kind, state, seen, required }) => {
     if (onRequest.has(name)) return `${name} (skipped)`;
@@ -93,14 +93,14 @@ function missingIn(report: Report): string {
 /** Returns the prerequisites that kept a run from ending as ready. */
 export function missedPrerequisites({ outcome, prerequisites, events }: Report): Report['prerequisites'] {
   if (outcome === 'degraded') {
-    const onRequest = skippedOnRequest(events);
+    const onRequest = findSkippedOnRequest(events);
     return prerequisites.filter(({ name, state, seen }) => state !== 'met' && (seen !== null || onRequest.has(name)));
   }
   const unmet = prerequisites.filter(({ required, state }) => required && state !== 'met' && state !== 'skipped');
   return unmet.some(({ state }) => state === outcome) ? unmet.filter(({ seen }) => seen !== null) : [];
 }
 
-function skippedOnRequest(events: Report['events']): ReadonlySet<string> {
+function findSkippedOnRequest(events: Report['events']): ReadonlySet<string> {
   const skips = events.filter(event => event.type === 'prerequisite-skipped');
   return new Set(skips.flatMap(({ name, by }) => (by === undefined ? [] : [name])));
 }
@@ -122,7 +122,10 @@ export function toneOf(outcome: Outcome | null): Tone {
 export const severityTones = { error: 'bad', warning: 'doubtful', note: 'none' } as const;
 
 export function bySeverity(findings: Report['findings']): [severity: string, findings: Report['findings']][] {
-  return Object.keys(severityTones).map(severity => [severity, findings.filter(one => one.severity === severity)]);
+  return Object.keys(severityTones).map(severity => [
+    severity,
+    findings.filter(finding => finding.severity === severity),
+  ]);
 }
 
 export const stopMeaning: Readonly<Record<StopCause, string>> = {
@@ -135,14 +138,14 @@ export const stopMeaning: Readonly<Record<StopCause, string>> = {
  * The words with which a report says how the run began. `boot` reads "by systemd", because it also covers `systemctl
  * start muster`.
  */
-const triggers = {
+const triggerDescriptions = {
   boot: 'by systemd',
   manual: 'by hand',
   rehearsal: 'rehearsal in virtual time, nothing was touched',
 };
 
 export function describeTrigger({ trigger, dryRun }: Pick<Report, 'trigger' | 'dryRun'>): string {
-  return dryRun ? `${triggers[trigger]}, dry run: nothing was started` : triggers[trigger];
+  return dryRun ? `${triggerDescriptions[trigger]}, dry run: nothing was started` : triggerDescriptions[trigger];
 }
 
 /** Says when and how the run began, as in `2026-03-01 03:12:09 +01:00, by hand`. */
@@ -180,10 +183,10 @@ export function headingOf(report: ShownReport, more: Readonly<Record<string, str
   const obstacles = obstacleWords(report.findings).reason;
   const lines = {
     Why: obstacles || reason,
-    Without: obstacles && missingIn(report),
+    Without: obstacles && describeMissing(report),
     Cause: diagnosis?.cause ? withCode(diagnosis.cause) : '',
     ...storyOf(report),
-    Beware: isLeftStranded(report) ? `${stranded.message}; ${stranded.remedy}` : '',
+    Beware: hasLeftLoneCorosync(report) ? `${loneCorosyncWarning.message}; ${loneCorosyncWarning.remedy}` : '',
     'To do': outcome === null ? adviceWhileWaiting(report) : advice,
   };
 
@@ -200,7 +203,7 @@ export function headingOf(report: ShownReport, more: Readonly<Record<string, str
   };
 }
 
-/** Returns the lines that tell the boot's wait, if it took several runs or somebody has ended it. */
+/** Returns the lines that describe the boot's wait, if it took several runs or somebody has ended it. */
 export function storyOf(report: ShownReport): Readonly<Record<string, string>> {
   const { boot, lastRunMs } = report;
   const earlier = earlierOf(report);
@@ -211,15 +214,15 @@ export function storyOf(report: ShownReport): Readonly<Record<string, string>> {
 
   if (lastRunMs === undefined && boot.endedBy === '') return {};
   return {
-    Boot: earlier?.isOver ? `took ${formatDuration(boot.tookMs)}, before this run` : outageWords(report),
+    Boot: earlier?.isOver ? `took ${formatDuration(boot.tookMs)}, before this run` : describeOutage(report),
     ...bootLines(boot),
   };
 }
 
 /** Says for how long the node was out of its cluster, which a wait for a later service does not prolong. */
-function outageWords({ services, prerequisites, durationMs, events }: Report): string {
+function describeOutage({ services, prerequisites, durationMs, events }: Report): string {
   const unit = lastOfTheCluster(services.map(({ unit }) => unit));
-  const daemon = services.find(one => one.unit === unit);
+  const daemon = services.find(service => service.unit === unit);
   if (!daemon || events.some(event => event.type === 'stack-found' && event.when === 'before-muster')) return '';
   if (daemon.readyMs === null) return `this node has been out of its cluster for ${formatDuration(durationMs)}`;
   const isBehind = daemon.foundActive && prerequisites.some(row => row.requiredBy.length > 0);
@@ -252,7 +255,7 @@ export function describeCluster(cluster: ReportedCluster | ClusterView | null | 
   ).join('; ');
 }
 
-const stranded = {
+const loneCorosyncWarning = {
   is: 'stranded',
   message: 'corosync runs without pacemaker, so this node votes but cannot run anything, and may be fenced',
   remedy: 'start pacemaker: muster up; or stop corosync: muster down',
@@ -261,14 +264,14 @@ const stranded = {
  * The notice that `muster status` shows in the gap between the starts of corosync and pacemaker during a run. That
  * state is normal, so the notice has no remedy.
  */
-const gap = { is: 'gap', message: 'corosync is running, pacemaker is not yet', remedy: '' } as const;
-const noCorosync = {
+const pacemakerPendingNotice = { is: 'gap', message: 'corosync is running, pacemaker is not yet', remedy: '' } as const;
+const lonePacemakerWarning = {
   is: 'no-corosync',
   message: 'pacemaker runs without corosync, so it is in no cluster',
   remedy: 'let muster repair it, which asks before any restart: muster up --recover',
 } as const;
 
-export type Attention = typeof stranded | typeof gap | typeof noCorosync;
+export type Attention = typeof loneCorosyncWarning | typeof pacemakerPendingNotice | typeof lonePacemakerWarning;
 
 /**
  * Returns a notice with its remedy if only one of corosync and pacemaker runs. Returns null if both are up, both are
@@ -279,8 +282,8 @@ export function attentionOf(units: readonly { unit: string; active: string }[], 
   // A unit that is being started or stopped is neither up nor down.
   const runsWithout = (up: string, down: string) =>
     ['active', 'reloading'].includes(stateOf(up)) && ['inactive', 'failed'].includes(stateOf(down));
-  if (runsWithout(corosync, pacemaker)) return inProgress ? gap : stranded;
-  return runsWithout(pacemaker, corosync) && !inProgress ? noCorosync : null;
+  if (runsWithout(corosync, pacemaker)) return inProgress ? pacemakerPendingNotice : loneCorosyncWarning;
+  return runsWithout(pacemaker, corosync) && !inProgress ? lonePacemakerWarning : null;
 }
 
 /** Lists the units that this run stopped and did not start again in a later attempt. */
@@ -295,7 +298,7 @@ export function stoppedAgain({ events }: Report): string[] {
  * True if the run left corosync running without pacemaker. Such a node votes in the quorum, but cannot run resources
  * and may be fenced.
  */
-function isLeftStranded(report: Report): boolean {
+function hasLeftLoneCorosync(report: Report): boolean {
   const { outcome, diagnosis, events } = report;
   if (outcome === null || stoppedAgain(report).includes(corosync)) return false;
 
@@ -307,5 +310,5 @@ function isLeftStranded(report: Report): boolean {
   if (diagnosis.units.some(({ unit, exitStatus }) => unit === pacemaker && exitStatus === 100)) return false;
 
   const daemons = diagnosis.units.map(({ unit, activeState }) => ({ unit, active: activeState }));
-  return attentionOf(daemons, false) === stranded;
+  return attentionOf(daemons, false) === loneCorosyncWarning;
 }

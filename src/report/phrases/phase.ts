@@ -70,12 +70,12 @@ export function inBrackets(marks: readonly string[]): string {
   return marks.length > 0 ? ` (${marks.join(', ')})` : '';
 }
 
-/** Returns what a prerequisite checks. The report's own `text` is in the file's words, which nobody wrote for this kind. */
+/** Returns what a prerequisite checks. `corosync-config` gets a sentence, because it is rarely in the user's file. */
 export function checkWords({ kind, text }: Pick<ReportedPrerequisite, 'kind' | 'text'>): string {
   return kind === 'corosync-config' ? 'corosync.conf is valid' : text;
 }
 
-/** Anything shorter is the time of a check, and no wait worth telling. */
+/** A single check can take this long, so muster does not report a shorter time as a wait. */
 export const shortestWait: Milliseconds = 1000;
 
 export const noLimit = 'no limit at boot';
@@ -85,7 +85,7 @@ export function hasNoLimit({ planned }: PrerequisiteState, { run }: RunState): b
   return run?.trigger === 'boot' && planned.required && planned.isForOptional !== true;
 }
 
-/** Returns the time since the boot's first attempt, or since the start of a run that is no part of the boot. */
+/** Returns the time since the boot's first invocation, or since the start of a run that is no part of the boot. */
 export function sinceBoot({ run }: RunState, now: Milliseconds): Milliseconds {
   return now - (run?.at ?? now) + (run?.earlier?.isOver === false ? run.earlier.tookMs : 0);
 }
@@ -97,8 +97,10 @@ export function waitedFor(
   now: Milliseconds,
 ): Milliseconds {
   const { waits = [], tookMs = 0, isOver } = state.run?.earlier ?? {};
-  const open = waits.find(({ kind, name, toMs }) => kind === 'prerequisite' && name === planned.name && toMs >= tookMs);
-  return open && !isOver ? sinceBoot(state, now) - open.fromMs : now - (firstWatchedAt ?? watchedAt ?? now);
+  const ongoing = waits.find(
+    ({ kind, name, toMs }) => kind === 'prerequisite' && name === planned.name && toMs >= tookMs,
+  );
+  return ongoing && !isOver ? sinceBoot(state, now) - ongoing.fromMs : now - (firstWatchedAt ?? watchedAt ?? now);
 }
 
 /**
@@ -188,33 +190,35 @@ export function settledAt({ metMs, watchedMs, waitedMs }: ReportedPrerequisite):
 }
 
 /**
- * Describes a service that is waiting, starting, being verified or stopping. `doing` names the unit, its activity and
+ * Describes a service that is waiting, starting, being verified or stopping. `activity` names the unit, its activity and
  * the time so far. `seen` is the last detail known about it, and may be empty.
  */
 export function describeService(
   row: ServiceState,
   state: RunState,
   now?: Milliseconds,
-): { doing: string; seen: string } {
+): { activity: string; seen: string } {
   const { unit, status, detail, since, retryAt, readyLimit, waitsFor } = row;
   if (waitsFor.length > 0) {
-    const limit = (each: PrerequisiteState) => (hasNoLimit(each, state) ? `, ${noLimit}` : '');
-    const time = (each: PrerequisiteState) =>
-      now === undefined ? '' : `; ${timeWords(each, state, now)}${limit(each)}`;
+    const limit = (prerequisite: PrerequisiteState) => (hasNoLimit(prerequisite, state) ? `, ${noLimit}` : '');
+    const time = (prerequisite: PrerequisiteState) =>
+      now === undefined ? '' : `; ${timeWords(prerequisite, state, now)}${limit(prerequisite)}`;
     const missing = waitsFor.flatMap(name => state.prerequisites.get(name) ?? []);
-    const names = missing.map(each => `${each.planned.name} (${lastSeen(each)}${time(each)})`);
-    return { doing: `${unit}: ${waitingWords(row, names)}`, seen: '' };
+    const names = missing.map(
+      prerequisite => `${prerequisite.planned.name} (${lastSeen(prerequisite)}${time(prerequisite)})`,
+    );
+    return { activity: `${unit}: ${waitingWords(row, names)}`, seen: '' };
   }
 
   if (status === 'retrying' || status === 'ended') {
     const next = now === undefined || retryAt === undefined ? '' : `, ${nextAttempt(retryAt - now)}`;
-    return { doing: `${unit}: start failed${next}`, seen: detail };
+    return { activity: `${unit}: start failed${next}`, seen: detail };
   }
 
   const phase = status === 'active' ? phases.readiness : phases[status === 'stopping' ? 'stop' : 'start'];
   const limit = status === 'active' ? timed(' of ', readyLimit) : '';
   const time = now === undefined || now - since < 1000 ? '' : ` (${formatDuration(now - since)}${limit})`;
-  return { doing: `${unit}: ${phase}${time}`, seen: status === 'starting' ? '' : detail };
+  return { activity: `${unit}: ${phase}${time}`, seen: status === 'starting' ? '' : detail };
 }
 
 export function nextAttempt(pause: Milliseconds): string {

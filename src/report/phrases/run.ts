@@ -26,17 +26,17 @@ export function describeNow(state: RunState, now?: Milliseconds): string {
   if (!state.run || state.end) return '';
   if (state.held) return `held: ${state.held.reason}`;
 
-  const [decisive] = decisiveWords(state);
-  if (decisive !== undefined) return decisive;
+  const [failure] = decisiveWords(state);
+  if (failure !== undefined) return failure;
 
   const [first, ...others] = isStarting(state) ? [] : unmetPrerequisites(state).filter(isAtTheGate);
   if (first) {
-    const time = now === undefined ? '' : `, ${limitWords(first, state, now)}`;
-    return `waiting for ${first.planned.name}${othersWords(first, others)}${time}: ${lastSeen(first)}`;
+    const time = now === undefined ? '' : `, ${describeElapsedAndLimit(first, state, now)}`;
+    return `waiting for ${first.planned.name}${describeOtherUnmet(first, others)}${time}: ${lastSeen(first)}`;
   }
 
-  const holdUp = isStarting(state) ? '' : holdUpWords(state, now);
-  return holdUp === '' ? describeServices(state, now) : holdUp;
+  const startDelay = isStarting(state) ? '' : holdUpWords(state, now);
+  return startDelay === '' ? describeServices(state, now) : startDelay;
 }
 
 /**
@@ -47,9 +47,9 @@ function describeServices(state: RunState, now: Milliseconds | undefined): strin
   const services = state.services.rows();
   const busy = services.find(({ waitsFor }) => waitsFor.length > 0) ?? services.find(isBusy);
   const service = busy && describeService(busy, state, now);
-  if (service) return service.doing + prefixed(': ', service.seen);
+  if (service) return service.activity + prefixed(': ', service.seen);
 
-  if (state.settlesAt !== undefined) return `${phases.settle}${remaining(state.settlesAt, now)}`;
+  if (state.settlesAt !== undefined) return `${phases.settle}${formatTimeLeft(state.settlesAt, now)}`;
   return services.every(({ status }) => status === 'pending') ? 'preparing' : 'finishing';
 }
 
@@ -77,7 +77,7 @@ export function waitHead(state: RunState, now: Milliseconds, isNarrow: boolean):
     const whole = formatDuration(sinceBoot(state, now));
     if (isNarrow) return `${met}/${prerequisites.size} met, ${whole}`;
     if (state.carrierWait && unmet.length === 0) return `Waiting ${whole}: ${met} of ${prerequisites.size} met`;
-    const rest = isOnlyOptional ? remaining(deadlineOf(state), now) : `, ${noLimit}`;
+    const rest = isOnlyOptional ? formatTimeLeft(deadlineOf(state), now) : `, ${noLimit}`;
     return `Waiting ${whole}${rest}: ${met} of ${prerequisites.size} met`;
   }
 
@@ -102,14 +102,14 @@ export function holdUpWords(
   { at, pausedUntil = 0, carrierWait, staggeredUntil, gateBlockedBy }: RunState,
   now?: Milliseconds,
 ): string {
-  if ((now ?? at) < pausedUntil) return `${phases.pause}${remaining(pausedUntil, now)}`;
+  if ((now ?? at) < pausedUntil) return `${phases.pause}${formatTimeLeft(pausedUntil, now)}`;
   if (carrierWait)
-    return `${phases.carrier}${remaining(carrierWait.at + carrierWait.limit, now)}: ${carrierWait.reason}`;
-  if (staggeredUntil !== undefined) return `${phases.stagger}${remaining(staggeredUntil, now)}`;
+    return `${phases.carrier}${formatTimeLeft(carrierWait.at + carrierWait.limit, now)}: ${carrierWait.reason}`;
+  if (staggeredUntil !== undefined) return `${phases.stagger}${formatTimeLeft(staggeredUntil, now)}`;
   return gateBlockedBy.length > 0 ? queueWords(gateBlockedBy) : '';
 }
 
-function remaining(until: Milliseconds, now: Milliseconds | undefined): string {
+function formatTimeLeft(until: Milliseconds, now: Milliseconds | undefined): string {
   return now === undefined ? '' : `, ${formatDuration(Math.max(0, until - now))} left`;
 }
 
@@ -117,11 +117,12 @@ function remaining(until: Milliseconds, now: Milliseconds | undefined): string {
  * Says how long the wait has lasted and may last. The prerequisite's timeout or the run's deadline counts, whichever
  * passes first.
  */
-function limitWords(row: PrerequisiteState, state: RunState, now: Milliseconds): string {
+function describeElapsedAndLimit(row: PrerequisiteState, state: RunState, now: Milliseconds): string {
   if (hasNoLimit(row, state)) return `${formatDuration(waitedFor(row, state, now))}, ${noLimit}`;
   const own = ownLimit(row, state);
-  // A later attempt may have a longer deadline than the file, so that figure would puzzle the reader.
-  if (own === undefined && state.run?.attempt) return timeWords(row, state, now) + remaining(deadlineOf(state), now);
+  // A later invocation may have a longer deadline than the file, so that figure would puzzle the reader.
+  if (own === undefined && state.run?.attempt)
+    return timeWords(row, state, now) + formatTimeLeft(deadlineOf(state), now);
   const since = (own === undefined ? (state.retriedAt ?? state.run?.at) : row.watchedAt) ?? now;
   const limit = own ?? Math.round(deadlineOf(state) - since);
   return `${formatDuration(now - since)} of at most ${formatDuration(limit)}`;
@@ -131,7 +132,7 @@ function limitWords(row: PrerequisiteState, state: RunState, now: Milliseconds):
  * Returns the part of `waiting for san and 2 more` that counts the other unmet prerequisites. Optional ones are counted
  * separately, because the cluster can start without them.
  */
-function othersWords({ planned }: PrerequisiteState, others: readonly PrerequisiteState[]): string {
+function describeOtherUnmet({ planned }: PrerequisiteState, others: readonly PrerequisiteState[]): string {
   const required = others.filter(other => other.planned.required).length;
   const optional = others.length - required;
   if (!planned.required) return ` (optional)${optional > 0 ? ` and ${optional} more` : ''}`;
@@ -149,7 +150,7 @@ export function isAtTheGate({ planned }: PrerequisiteState): boolean {
 export function unmetPrerequisites({ prerequisites }: RunState): PrerequisiteState[] {
   const unmet = prerequisites.rows().filter(({ status }) => status === 'watched' || status === 'lost');
   const rank = (row: PrerequisiteState) => (isAtTheGate(row) ? 0 : 2) + (row.planned.required ? 0 : 1);
-  return unmet.toSorted((one, other) => rank(one) - rank(other));
+  return unmet.toSorted((a, b) => rank(a) - rank(b));
 }
 
 /** True if the wait for prerequisites is over, so services are being started or were found running. */
@@ -173,14 +174,14 @@ export const forCorosync = ' for corosync';
  * Says when corosync's prerequisites were met, and which ones muster continued without. Returns an empty string if a
  * required one is neither met nor skipped.
  */
-export function gateWords(settled: readonly Settled[], noun = ''): string {
-  const wait = gateWait(settled);
-  if (!wait || settled.length === 0) return '';
+export function gateWords(results: readonly Settled[], noun = ''): string {
+  const wait = gateWait(results);
+  if (!wait || results.length === 0) return '';
   const { missing, optional, more } = wait;
-  if (missing.length === 0) return `all${noun} ${allMetWords(settled)}`;
+  if (missing.length === 0) return `all${noun} ${allMetWords(results)}`;
 
-  const required = settled.filter(each => each.required && each.met);
-  const other = settled.some(each => each.required && each.skipped) ? ' other' : '';
+  const required = results.filter(result => result.required && result.met);
+  const other = results.some(result => result.required && result.skipped) ? ' other' : '';
   const when = required.length === 0 ? '' : `all${other} required${noun} ${allMetWords(required)}; `;
   const names = joinNames(missing, mostNamed);
   if (optional.length === 0) return `${when}continued without ${names}`;
@@ -192,8 +193,8 @@ export function gateWords(settled: readonly Settled[], noun = ''): string {
 }
 
 /** Says when the last of the prerequisites was met, as in `met after 5.2s, san last`. */
-export function allMetWords(settled: readonly Settled[]): string {
-  const sorted = settled.toSorted((one, other) => one.at - other.at);
+export function allMetWords(results: readonly Settled[]): string {
+  const sorted = results.toSorted((a, b) => a.at - b.at);
   const last = sorted.at(-1);
   if (!last || last.at < 1) return 'met at once';
   return `met after ${formatDuration(last.at)}${sorted.length > 1 ? `, ${last.name} last` : ''}`;

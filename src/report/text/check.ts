@@ -20,11 +20,11 @@ export interface Checked extends Omit<Observation, 'reasonCode'> {
  * Returns the output of `muster check`. Unmet required prerequisites come last in the list, near the prompt, where the
  * reader looks first. `findings` are further problems of the node or of muster.yaml.
  */
-export function renderCheck(checked: readonly Checked[], style: Style, findings: readonly Finding[] = []): string {
+export function renderCheck(results: readonly Checked[], style: Style, findings: readonly Finding[] = []): string {
   const page = new Page(style);
-  const names = page.widest(checked, 20);
+  const names = page.widest(results, 20);
 
-  const groups = Object.groupBy(checked, toneOfCheck);
+  const groups = Object.groupBy(results, getCheckTone);
   for (const tone of ['good', 'doubtful', 'bad'] as const)
     for (const { name, description, text, required, status, reason, hint } of groups[tone] ?? []) {
       const first = `${status.padEnd(7)}  ${padEnd(page.clean(name), names)}  `;
@@ -34,13 +34,13 @@ export function renderCheck(checked: readonly Checked[], style: Style, findings:
 
   const { good = [], bad } = groups;
   const unmet = bad && `${count(bad.length, 'required prerequisite')} ${bad.length === 1 ? 'is' : 'are'} not met`;
-  page.add(`${good.length} of ${checked.length} met; ${unmet ?? 'all required prerequisites are met'}`);
+  page.add(`${good.length} of ${results.length} met; ${unmet ?? 'all required prerequisites are met'}`);
 
   addFindings(page, findings);
   return String(page);
 }
 
-function toneOfCheck({ status, required }: Checked): Tone {
+function getCheckTone({ status, required }: Checked): Tone {
   if (status === 'met') return 'good';
   return required ? 'bad' : 'doubtful';
 }

@@ -69,7 +69,7 @@ export interface Style {
 export type Tone = 'good' | 'doubtful' | 'bad' | 'none';
 export type Paint = Tone | 'bold';
 
-const codes: Readonly<Record<Paint, number>> = { good: 32, doubtful: 33, bad: 31, none: 2, bold: 1 };
+const ansiCodes: Readonly<Record<Paint, number>> = { good: 32, doubtful: 33, bad: 31, none: 2, bold: 1 };
 
 /** Collects the lines of a text for a terminal. */
 export class Page {
@@ -84,13 +84,13 @@ export class Page {
     return clean(text, this.style);
   }
 
-  paint(text: string, how: Paint): string {
-    return this.style.colour && text !== '' ? `\u001b[${codes[how]}m${text}\u001b[0m` : text;
+  paint(text: string, highlight: Paint): string {
+    return this.style.colour && text !== '' ? `\u001b[${ansiCodes[highlight]}m${text}\u001b[0m` : text;
   }
 
-  /** Returns the width of a column that holds these names, up to `most`. */
-  widest(rows: readonly { readonly name: string }[], most: number): number {
-    return Math.min(most, Math.max(0, ...rows.map(({ name }) => widthOf(this.clean(name)))));
+  /** Returns the width of a column that holds these names, up to `maxWidth`. */
+  widest(rows: readonly { readonly name: string }[], maxWidth: number): number {
+    return Math.min(maxWidth, Math.max(0, ...rows.map(({ name }) => widthOf(this.clean(name)))));
   }
 
   /** Appends lines unchanged. The caller must have escaped their control characters already. */
@@ -99,17 +99,17 @@ export class Page {
   }
 
   /**
-   * Appends `text` after the label `first`, wrapped to the terminal and with control characters escaped. It highlights
+   * Appends `text` after the label `label`, wrapped to the terminal and with control characters escaped. It highlights
    * `word` in the first line.
    */
-  say(first: string, text: string, word = '', how: Paint = 'bold'): void {
-    const [head = '', ...rest] = wrap(first, this.clean(text), this.style.columns);
-    this.add(head.replace(word, this.paint(word, how)), ...rest);
+  say(label: string, text: string, word = '', highlight: Paint = 'bold'): void {
+    const [head = '', ...rest] = wrap(label, this.clean(text), this.style.columns);
+    this.add(head.replace(word, this.paint(word, highlight)), ...rest);
   }
 
-  /** Appends advice after the label `first`, with one step per line. It does nothing if there is no advice. */
-  remedy(first: string, text: string | undefined): void {
-    if (text) this.add(...wrapSteps(first, this.clean(text), this.style.columns));
+  /** Appends advice after the label `label`, with one step per line. It does nothing if there is no advice. */
+  remedy(label: string, text: string | undefined): void {
+    if (text) this.add(...wrapSteps(label, this.clean(text), this.style.columns));
   }
 
   /** Begins a section of the output with a bold title. An empty line separates it from earlier output. */

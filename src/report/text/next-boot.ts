@@ -24,7 +24,7 @@ export function addBriefly(page: Page, nextBoot: NextBoot): void {
 
 export function addNextBoot(page: Page, nextBoot: NextBoot): void {
   const { summary, reasons, unknown, limits = [] } = nextBoot;
-  page.say('After a reboot ', summary, 'After a reboot', toneOfNextBoot(nextBoot));
+  page.say('After a reboot ', summary, 'After a reboot', getNextBootTone(nextBoot));
   // Even a node that would start after a reboot can have listed problems, which would keep it down after `muster
   // install`. They get the label "beware" instead of "why".
   const label = nextBoot.outcome === 'starts' ? '  beware:  ' : '  why:     ';
@@ -39,7 +39,7 @@ export function addNextBoot(page: Page, nextBoot: NextBoot): void {
     page.say('  note:    ', `on this node it cannot check ${shortList(limits, 3, '; ')}`);
 }
 
-function toneOfNextBoot(nextBoot: NextBoot): Tone {
+function getNextBootTone(nextBoot: NextBoot): Tone {
   if (nextBoot.outcome === 'starts') return 'good';
   return isAlarming(nextBoot) ? 'bad' : 'doubtful';
 }

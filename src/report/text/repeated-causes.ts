@@ -3,11 +3,11 @@ import type { ShownReport } from '../whole-boot.ts';
 import { Page, type Style } from './layout.ts';
 
 /** A cause of up to this many characters is easier to read again than to look up. */
-const shortCause = 120;
+const maxRepeatedLength = 120;
 /** A repetition keeps the first words, so that the reader can find the cause above. */
 const firstWords = /^.{1,50}(?= )/u;
 
-export type Shortener = (text: string) => string;
+type Shortener = (text: string) => string;
 
 /** Returns a function that must get the texts in their printed order. It shortens the causes that it has seen before. */
 export function createShortener({ prerequisites, services, events, boot }: ShownReport): Shortener {
@@ -15,7 +15,7 @@ export function createShortener({ prerequisites, services, events, boot }: Shown
   const reasons = events.flatMap(event => (event.type === 'prerequisite-observed' ? event.reason : []));
   // The events of a stored report are not validated.
   const causes = new Set(
-    [...details, ...reasons].filter(cause => typeof cause === 'string' && cause.length > shortCause),
+    [...details, ...reasons].filter(cause => typeof cause === 'string' && cause.length > maxRepeatedLength),
   );
   const printed = new Set<string>();
 
@@ -39,7 +39,7 @@ export class PageWithoutRepeats extends Page {
     this.#shorten = createShortener(report);
   }
 
-  override say(...[first, text, word, how]: Parameters<Page['say']>): void {
-    super.say(first, this.#shorten(text), word, how);
+  override say(...[label, text, word, highlight]: Parameters<Page['say']>): void {
+    super.say(label, this.#shorten(text), word, highlight);
   }
 }

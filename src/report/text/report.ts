@@ -99,19 +99,19 @@ function addHead(page: Page, report: Report): void {
 }
 
 /** The report of a run that is shorter than this has no "Waited for" section. */
-const shortRun: Milliseconds = 1000;
+const shortRunMs: Milliseconds = 1000;
 /** The report's "Waited for" section hides waits that are shorter than this, unless the user passes `-v`. */
-const shortestWait: Milliseconds = 100;
-const mostWaits = 8;
+const minShownWaitMs: Milliseconds = 100;
+const maxShownWaits = 8;
 
 /**
  * Adds the "Waited for" section, with one line for each prerequisite, service or pause that delayed the run. Returns
  * the names that it has listed.
  */
 export function addChain(page: Page, report: Report, all: boolean): string[] {
-  const chain = report.durationMs < shortRun ? [] : criticalChain(report);
-  const longest = chain.toSorted((one, other) => lengthOf(other) - lengthOf(one)).slice(0, mostWaits);
-  const shown = chain.filter(segment => all || (longest.includes(segment) && lengthOf(segment) >= shortestWait));
+  const chain = report.durationMs < shortRunMs ? [] : criticalChain(report);
+  const longest = chain.toSorted((a, b) => lengthOf(b) - lengthOf(a)).slice(0, maxShownWaits);
+  const shown = chain.filter(segment => all || (longest.includes(segment) && lengthOf(segment) >= minShownWaitMs));
   if (shown.length === 0) return [];
 
   const nameOf = (segment: ChainSegment) => cut(page.clean(phaseName(segment)), 26, page.style);
@@ -122,7 +122,10 @@ export function addChain(page: Page, report: Report, all: boolean): string[] {
   page.section();
   page.say('', `Waited for, in this order${more}`, 'Waited for');
   for (const segment of shown)
-    page.say(`  ${formatDuration(lengthOf(segment)).padStart(9)}  ${padEnd(nameOf(segment), names)}  `, segment.words);
+    page.say(
+      `  ${formatDuration(lengthOf(segment)).padStart(9)}  ${padEnd(nameOf(segment), names)}  `,
+      segment.caption,
+    );
   return shown.map(({ name }) => name);
 }
 
@@ -130,9 +133,9 @@ export function addChain(page: Page, report: Report, all: boolean): string[] {
  * Without `-v`, the report lists at most this many met prerequisites. It keeps those that were met last, because the
  * node waited for them.
  */
-const mostMet = 15;
+const maxShownMet = 15;
 /** Without `-v`, the report lists at most this many unmet prerequisites, because nobody reads more. */
-const mostUnmet = 20;
+const maxShownUnmet = 20;
 
 /**
  * Adds the "Prerequisites" section. The met ones come first in order of time, then the unmet optional ones. The unmet
@@ -140,7 +143,7 @@ const mostUnmet = 20;
  */
 function addPrerequisites(page: Page, report: Report, all: boolean, waitedFor: readonly string[]): void {
   const timeOf = ({ metMs, waitedMs }: ReportedPrerequisite) => metMs ?? waitedMs;
-  const sorted = report.prerequisites.toSorted((one, other) => rank(one) - rank(other) || timeOf(one) - timeOf(other));
+  const sorted = report.prerequisites.toSorted((a, b) => rank(a) - rank(b) || timeOf(a) - timeOf(b));
   if (sorted.length === 0) return;
 
   const { met = [], unmet = [] } = Object.groupBy(sorted, ({ state }) => (state === 'met' ? 'met' : 'unmet'));
@@ -148,7 +151,7 @@ function addPrerequisites(page: Page, report: Report, all: boolean, waitedFor: r
   // that the "Waited for" section names are never hidden.
   const surplus = (rows: ReportedPrerequisite[], most: number) =>
     new Set(all ? [] : rows.filter(({ name }) => !waitedFor.includes(name)).slice(0, Math.max(0, rows.length - most)));
-  const [hiddenMet, hiddenUnmet] = [surplus(met, mostMet), surplus(unmet, mostUnmet)];
+  const [hiddenMet, hiddenUnmet] = [surplus(met, maxShownMet), surplus(unmet, maxShownUnmet)];
   const shown = sorted.filter(row => !hiddenMet.has(row) && !hiddenUnmet.has(row));
 
   const widths = { names: page.widest(shown, 20), states: Math.max(7, ...shown.map(row => stateWord(row).length)) };
@@ -156,7 +159,7 @@ function addPrerequisites(page: Page, report: Report, all: boolean, waitedFor: r
   const advice = headingOf(report).lines.find(([label]) => label === 'To do')?.[1] ?? '';
 
   page.section();
-  page.say('', `Prerequisites: ${summaryOf(report, met.length)}`, 'Prerequisites');
+  page.say('', `Prerequisites: ${summarizePrerequisites(report, met.length)}`, 'Prerequisites');
   if (hiddenMet.size > 0) page.add(`  met: ${hiddenMet.size} more (-v lists all)`);
   for (const row of shown) {
     const indent = addPrerequisiteRow(page, row, widths);
@@ -195,18 +198,18 @@ function rank({ state, required }: ReportedPrerequisite): number {
   return required ? weight : Math.min(weight, 2);
 }
 
-function summaryOf(report: Report, met: number): string {
+function summarizePrerequisites(report: Report, met: number): string {
   const all = report.prerequisites.length;
-  const unseen = report.prerequisites.filter(isUnseen).length;
-  if (unseen === all) return `none of ${all} checked`;
+  const uncheckedCount = report.prerequisites.filter(isUnseen).length;
+  if (uncheckedCount === all) return `none of ${all} checked`;
 
   const settled = settledAtGate(report) ?? [];
-  const metThen = new Set(settled.flatMap(each => (each.met ? each.name : [])));
+  const metThen = new Set(settled.flatMap(result => (result.met ? result.name : [])));
   if (met > 1 && met === all && met === metThen.size) return `${met} of ${met} ${allMetWords(settled)}`;
 
   const when = all === 1 && met === 1 ? '' : gateWords(settled, settled.length < all ? forCorosync : '');
   const isLost = report.prerequisites.some(({ name, state }) => state !== 'met' && metThen.has(name));
-  const unchecked = unseen === 0 ? '' : `, ${unseen} not checked`;
+  const unchecked = uncheckedCount === 0 ? '' : `, ${uncheckedCount} not checked`;
   return `${met} of ${all} met${isLost ? ' at the end' : ''}${unchecked}${prefixed('; ', when)}`;
 }
 
@@ -217,7 +220,8 @@ function addServices(page: Page, { services, reason }: Report): void {
   if (services.length === 0) return;
 
   const titles = ['requested', 'active', 'ready'];
-  const timesOf = (one: ReportedService) => [one.requestedMs, one.activeMs, one.readyMs].map(writeTime);
+  const timesOf = (service: ReportedService) =>
+    [service.requestedMs, service.activeMs, service.readyMs].map(formatPreciseTime);
   const names = Math.min(30, Math.max(8, ...services.map(({ unit }) => widthOf(page.clean(unit)))));
   const width = Math.max(10, ...services.flatMap(timesOf).map(time => time.length + 2));
   const columns = (cells: string[]) => cells.map((cell, i) => cell.padStart(i === 0 ? width - 1 : width)).join('');
@@ -262,7 +266,7 @@ function addLog(page: Page, log: readonly string[]): void {
 }
 
 /** Formats a time with hundredths of a second, which shows how little time passes between corosync and pacemaker. */
-function writeTime(at: Milliseconds | null): string {
+function formatPreciseTime(at: Milliseconds | null): string {
   if (at === null) return '-';
   const hundredths = Math.round(at / 10);
   const minutes = Math.floor(hundredths / 6000);
@@ -282,7 +286,7 @@ function addDiagnosis(page: Page, report: Report, { cause, units, outputs }: Dia
     page.say('  means:   ', cause.why);
   } else page.add(`  ${noCause}`);
 
-  if (units.length > 0) page.say('  ', whenChecked(units, report));
+  if (units.length > 0) page.say('  ', describeWhenChecked(units, report));
   for (const unit of units) {
     page.say(`  ${page.clean(unit.unit)} `, factOf(unit));
     if (all) addLog(page, unit.log);
@@ -306,7 +310,7 @@ function addDiagnosis(page: Page, report: Report, { cause, units, outputs }: Dia
  * Returns the line above the units' states in the diagnosis, such as `state after the last attempt:`. It names the
  * moment, because muster may have stopped a service since then.
  */
-function whenChecked(units: Diagnosis['units'], report: Report): string {
+function describeWhenChecked(units: Diagnosis['units'], report: Report): string {
   const stoppedUnits = stoppedAgain(report);
   const stopped = units.filter(({ unit, activeState }) => activeState === 'active' && stoppedUnits.includes(unit));
   const names = joinNames(stopped.map(({ unit }) => daemonName(unit)));

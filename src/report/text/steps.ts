@@ -1,28 +1,29 @@
 /** Lays out advice with one step per line. Each command gets a line of its own, so that it can be pasted. */
-import { leadOf, shellWords, stepsOf, type AdviceStep } from '../../lib/advice.ts';
+import { leadOf, stepsOf, type AdviceStep } from '../../lib/advice.ts';
+import { splitQuotedWords } from '../../lib/quoted-words.ts';
 import { narrowIndent, widthOf, wrap } from './wrap.ts';
 
-/** Wraps advice so that its steps stand under each other. The first line begins with `first`. */
-export function wrapSteps(first: string, advice: string, columns: number): string[] {
+/** Wraps advice so that its steps stand under each other. The first line begins with `label`. */
+export function wrapSteps(label: string, advice: string, columns: number): string[] {
   const steps = stepsOf(advice);
   const [lone] = steps.length === 1 && steps[0]?.text === '' ? steps[0].commands : [];
-  if (lone === advice && widthOf(first + lone) <= columns) return [first + lone];
+  if (lone === advice && widthOf(label + lone) <= columns) return [label + lone];
 
   const bullet = steps.length > 1 ? '- ' : '';
-  const isBeside = columns - widthOf(first) >= leastRoom;
-  const margin = ' '.repeat(isBeside ? widthOf(first) : narrowIndent - bullet.length);
-  const [head = '', ...rest] = steps.flatMap(step => stepLines(step, margin + bullet, columns));
-  if (isBeside) return [first + head.slice(margin.length), ...rest];
-  return [first.trimEnd(), head, ...rest].filter(line => line !== '');
+  const isBeside = columns - widthOf(label) >= minColumnsBesideLabel;
+  const margin = ' '.repeat(isBeside ? widthOf(label) : narrowIndent - bullet.length);
+  const [head = '', ...rest] = steps.flatMap(step => wrapStep(step, margin + bullet, columns));
+  if (isBeside) return [label + head.slice(margin.length), ...rest];
+  return [label.trimEnd(), head, ...rest].filter(line => line !== '');
 }
 
 /**
  * Advice begins beside its label, such as `to do:`, only if this many columns remain there. Otherwise it goes below the
  * label, because few commands would fit.
  */
-const leastRoom = 40;
+const minColumnsBesideLabel = 40;
 
-function stepLines(step: AdviceStep, first: string, columns: number): string[] {
+function wrapStep(step: AdviceStep, first: string, columns: number): string[] {
   // An entry for the prerequisites file is pasted too, and YAML has no backslash that continues a line.
   const [, lead, entry] = /^(.*:) `([^`]* \})`$/.exec(leadOf(step)) ?? [];
   if (lead !== undefined && entry !== undefined) {
@@ -30,7 +31,7 @@ function stepLines(step: AdviceStep, first: string, columns: number): string[] {
     return [...wrap(first, lead, columns), ' '.repeat(indent) + entry];
   }
 
-  const commands = step.commands.flatMap(command => commandLines(command, widthOf(first) + 2, columns));
+  const commands = step.commands.flatMap(command => wrapCommand(command, widthOf(first) + 2, columns));
   return [...wrap(first, leadOf(step), columns), ...commands];
 }
 
@@ -38,12 +39,12 @@ function stepLines(step: AdviceStep, first: string, columns: number): string[] {
  * Lays out a shell command so that it can be pasted. A command that is too wide gets a smaller indent. If that is not
  * enough, it is split into lines that end with a backslash.
  */
-function commandLines(command: string, indent: number, columns: number): string[] {
+function wrapCommand(command: string, indent: number, columns: number): string[] {
   const fitting = [indent, narrowIndent].find(width => width + widthOf(command) <= columns);
   if (fitting !== undefined) return [' '.repeat(fitting) + command];
 
   const margin = ' '.repeat(narrowIndent);
-  const [program = '', ...words] = shellWords(command);
+  const [program = '', ...words] = splitQuotedWords(command, 'shell');
   const lines: string[] = [];
   let line = margin + program;
   for (const word of words) {
@@ -86,9 +87,9 @@ export function foldLine(line: string, columns: number): string[] {
     parts.push(before ? { ...step, text: `${before.text}; ${step.text}` } : step);
   }
 
-  if (parts[0]?.text === '' && first !== '') return commandLines(line.slice(first.length), first.length, columns);
+  if (parts[0]?.text === '' && first !== '') return wrapCommand(line.slice(first.length), first.length, columns);
   // An unindented line that begins with a program's name is a sentence about that program, because muster's messages
   // always indent commands. So it is wrapped as ordinary text.
   if (parts[0]?.text === '') return wrap(first, line, columns);
-  return parts.flatMap((part, index) => stepLines(part, index === 0 ? first : margin, columns));
+  return parts.flatMap((part, index) => wrapStep(part, index === 0 ? first : margin, columns));
 }

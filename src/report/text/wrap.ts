@@ -11,10 +11,10 @@ export function widthOf(text: string): number {
 export function cut(text: string, columns: number, { utf8 }: { readonly utf8: boolean }): string {
   if (widthOf(text) <= columns) return text;
   const ellipsis = utf8 ? '…' : '...';
-  return columns >= ellipsis.length ? beginning(text, columns - ellipsis.length) + ellipsis : '';
+  return columns >= ellipsis.length ? takeColumns(text, columns - ellipsis.length) + ellipsis : '';
 }
 
-function beginning(text: string, columns: number): string {
+function takeColumns(text: string, columns: number): string {
   let [kept, width] = ['', 0];
   for (const character of text) {
     width += columnsOf(character);
@@ -36,31 +36,32 @@ export function padStart(text: string, columns: number): string {
  * A text wraps beside its label only if this many columns remain there. Otherwise it goes below the label, because it
  * would become a column of single words.
  */
-const leastBeside = 24;
+const minColumnsBesideLabel = 24;
 export const narrowIndent = 4;
 /** Matches the blanks at which a line may break. A duration such as `1min 10s` stays together. */
 const blanks = / +(?!(?<=\d(?:h|min) )\d+(?:min|s)\b)/;
 
 /**
- * Breaks `text` at blanks, and leaves long words whole. The first line begins with `first`, and the others are indented
- * to match. If `first` leaves too little room, the whole text goes below it with a small indent.
+ * Breaks `text` at blanks, and leaves long words whole. The first line begins with `label`, and the others are indented
+ * to match. If `label` leaves too little room, the whole text goes below it with a small indent.
  */
-export function wrap(first: string, text: string, columns: number): string[] {
-  const width = widthOf(first);
-  const isBeside = columns - width >= leastBeside || width <= narrowIndent || width + widthOf(text) <= columns;
-  if (isBeside) return fill(first, text, columns);
-  const below = fill(' '.repeat(narrowIndent), text, columns);
-  return first.trim() === '' ? below : [first.trimEnd(), ...below];
+export function wrap(label: string, text: string, columns: number): string[] {
+  const width = widthOf(label);
+  const isBeside =
+    columns - width >= minColumnsBesideLabel || width <= narrowIndent || width + widthOf(text) <= columns;
+  if (isBeside) return fillLines(label, text, columns);
+  const below = fillLines(' '.repeat(narrowIndent), text, columns);
+  return label.trim() === '' ? below : [label.trimEnd(), ...below];
 }
 
-function fill(first: string, text: string, columns: number): string[] {
+function fillLines(label: string, text: string, columns: number): string[] {
   const [head = '', ...words] = text.split(blanks);
   const lines: string[] = [];
-  let line = first + head;
+  let line = label + head;
   for (const word of words) {
     const fits = widthOf(line) + 1 + widthOf(word) <= columns;
     if (!fits) lines.push(line);
-    line = fits ? `${line} ${word}` : ' '.repeat(widthOf(first)) + word;
+    line = fits ? `${line} ${word}` : ' '.repeat(widthOf(label)) + word;
   }
   return [...lines, line.trimEnd()];
 }
@@ -69,7 +70,7 @@ function fill(first: string, text: string, columns: number): string[] {
  * wrapWhole() cuts a text after this many lines, so that a long value, such as a shell script from muster.yaml, does
  * not fill the screen.
  */
-const mostLines = 12;
+const maxLines = 12;
 
 /**
  * Breaks `text` at blanks, and also inside a word that is longer than a line. This suits texts whose end matters, such
@@ -77,8 +78,8 @@ const mostLines = 12;
  */
 export function wrapWhole(text: string, columns: number, style: { readonly utf8: boolean }): string[] {
   const lines = wrap('', text, columns).flatMap(line => breakWord(line, columns));
-  if (lines.length <= mostLines) return lines;
-  return [...lines.slice(0, mostLines - 1), cut(lines.slice(mostLines - 1).join(' '), columns, style)];
+  if (lines.length <= maxLines) return lines;
+  return [...lines.slice(0, maxLines - 1), cut(lines.slice(maxLines - 1).join(' '), columns, style)];
 }
 
 /**
@@ -89,7 +90,7 @@ function breakWord(word: string, columns: number): string[] {
   const lines: string[] = [];
   let left = word;
   while (widthOf(left) > columns) {
-    const fitting = beginning(left, columns);
+    const fitting = takeColumns(left, columns);
     const [parted = ''] = /^.*[/,:;=]/u.exec(fitting) ?? [];
     const line = parted.length > fitting.length / 2 ? parted : fitting;
     lines.push(line);

@@ -180,7 +180,7 @@ describe('a known field in the wrong place gets the corrected lines', () => {
     ['services:\n- corosync\n- pacemaker\n  attempts: 5', retried],
   ])('%j', (typed, meant) => expectOneStep(top(typed), top(meant)));
 
-  test('in a drop-in, they still replace the earlier entry', () => {
+  test('in a fragment, they still replace the earlier entry', () => {
     const texts = ['- a', '- a\n- required: false'].map(text => ({ file: 'f', text: under(text) }));
     expect(readConfig(texts).diagnostics?.[0]?.hint).toContain('`- a: { unit: a, required: false }`');
   });

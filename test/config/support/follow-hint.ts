@@ -108,11 +108,11 @@ export function followHints(text: string, problems: readonly Diagnostic[]): stri
 }
 
 function placeOf(file: Document, text: string, { line, column }: Diagnostic): Place {
-  const offset = text.split('\n', line - 1).reduce((sum, each) => sum + each.length + 1, column - 1);
+  const offset = text.split('\n', line - 1).reduce((sum, earlierLine) => sum + earlierLine.length + 1, column - 1);
   let place: Place = [];
   visit(file, (_, node, path) => {
     if (!isNode(node) || node.range?.[0] !== offset) return;
-    place = [...path.filter(each => isNode(each) || isPair(each)), node];
+    place = [...path.filter(ancestor => isNode(ancestor) || isPair(ancestor)), node];
   });
   return place;
 }

@@ -13,14 +13,14 @@ export interface MemoryEntry {
 
 /** Files by absolute path; folders above them are there and root's, unless they are given. */
 export function memoryFiles(
-  given: Readonly<Record<string, MemoryEntry>>,
+  entriesByPath: Readonly<Record<string, MemoryEntry>>,
 ): Pick<Files, 'read' | 'list' | 'entry' | 'type'> {
   const entries = new Map<string, MemoryEntry>([['/', { type: 'directory' }]]);
-  for (const path of Object.keys(given)) {
+  for (const path of Object.keys(entriesByPath)) {
     const parts = path.split('/').slice(1);
     parts.slice(0, -1).forEach((_, i) => entries.set(`/${parts.slice(0, i + 1).join('/')}`, { type: 'directory' }));
   }
-  for (const [path, entry] of Object.entries(given)) entries.set(path, entry);
+  for (const [path, entry] of Object.entries(entriesByPath)) entries.set(path, entry);
 
   const lookUp = (path: string) => {
     const entry = entries.get(path);
@@ -44,8 +44,8 @@ export function memoryFiles(
       attempt(() => {
         if (!lookUp(path)) return undefined;
         return Array.from(entries.keys())
-          .filter(each => each.startsWith(`${path}/`))
-          .map(each => each.slice(path.length + 1));
+          .filter(entryPath => entryPath.startsWith(`${path}/`))
+          .map(entryPath => entryPath.slice(path.length + 1));
       }),
   };
 }

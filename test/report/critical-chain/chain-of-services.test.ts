@@ -123,7 +123,7 @@ it('another attempt that waits for what was lost is late for that, and claims no
     cluster: { joins: Infinity },
     service: { readyTimeout: 10_000 },
     stack: { attempts: 2 },
-    onEvent: one => void events.push(one),
+    onEvent: event => void events.push(event),
     comes: [],
   });
   const report = reportOf(events);
@@ -175,7 +175,7 @@ describe('a service that is no longer ready', () => {
       .at(36_000)
       .ready(pacemaker, '');
     const lane = timelineOf(reportOf(run.events, 40_000)).services[1];
-    expect(lane?.bars.map(({ from, look }) => `${from} ${look}`)).toContain('36000 held');
+    expect(lane?.bars.map(({ from, style }) => `${from} ${style}`)).toContain('36000 held');
     expect(chainOf(reportOf(run.emit(end).events)).slice(-2)).toEqual([
       '2000 start pcsd.service, 30s: starting',
       '32000 lost pacemaker.service, 4s: no longer ready: node n1 is pending',

@@ -10,11 +10,11 @@ import * as runs from '../support/runs.ts';
 import { reportOf } from '../support/stream.ts';
 
 const style = { columns: 100, colour: false, utf8: true, all: false };
-const one = (name: string, at: number, more: Partial<Settled> = {}): Settled => ({
+const waitResult = (name: string, at: number, more: Partial<Settled> = {}): Settled => ({
   ...{ name, at, required: true, met: true, skipped: false },
   ...more,
 });
-const given = { required: false, met: false };
+const givenUp = { required: false, met: false };
 
 describe('what is required held before an optional one was given up', () => {
   const report = reportOf(withoutNas());
@@ -36,7 +36,10 @@ describe('what is required held before an optional one was given up', () => {
   });
 
   it('has a line of its own in the picture, before that of the start', () => {
-    expect(timelineOf(report).moments.map(({ words }) => words)).toEqual(['required met, 4s', 'start allowed, 21s']);
+    expect(timelineOf(report).moments.map(({ caption }) => caption)).toEqual([
+      'required met, 4s',
+      'start allowed, 21s',
+    ]);
   });
 
   it('has a metric of its own', () => {
@@ -47,29 +50,33 @@ describe('what is required held before an optional one was given up', () => {
 
 describe('the wait at the gate', () => {
   it.each([
-    ['nothing when all was met', [one('san', 4000)], 'all met after 4s'],
+    ['nothing when all was met', [waitResult('san', 4000)], 'all met after 4s'],
     [
       'nothing more when the optional one was given up before',
-      [one('san', 4000), one('nas', 2000, given)],
+      [waitResult('san', 4000), waitResult('nas', 2000, givenUp)],
       'all required met after 4s; continued without nas',
     ],
     [
       'several',
-      [one('nas', 9000, given), one('clock', 5000, given), one('a', 0)],
+      [waitResult('nas', 9000, givenUp), waitResult('clock', 5000, givenUp), waitResult('a', 0)],
       'all required met at once; waited 9s longer for nas and clock (optional), then continued without them',
     ],
     [
       'an optional one that came, too',
-      [one('nas', 9000, given), one('b', 7000, { required: false }), one('c', 0, given)],
+      [waitResult('nas', 9000, givenUp), waitResult('b', 7000, { required: false }), waitResult('c', 0, givenUp)],
       'waited 9s longer for nas and b (optional), then continued without nas and c',
     ],
-    ['one that was left out on request', [one('san', 0, { met: false, skipped: true })], 'continued without san'],
+    [
+      'one that was left out on request',
+      [waitResult('san', 0, { met: false, skipped: true })],
+      'continued without san',
+    ],
   ])('tells %s', (_, all, words) => {
     expect(gateWords(all)).toBe(words);
   });
 
   it('is not known where something that is required is missing, or the gate was never passed', () => {
-    expect(gateWait([one('san', 4000, { met: false })])).toBeUndefined();
+    expect(gateWait([waitResult('san', 4000, { met: false })])).toBeUndefined();
     expect(gateWaitOf(reportOf(runs.lateBoot()))).toBeUndefined();
   });
 });

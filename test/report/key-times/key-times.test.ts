@@ -12,7 +12,7 @@ describe('the longest wait', () => {
 
   it('of a run that ended at once for something broken is none', () => {
     const report = reportOf(runs.brokenBoot());
-    const waited = report.prerequisites.map(one => (one.state === 'unmet' ? { ...one, waitedMs: 500 } : one));
+    const waited = report.prerequisites.map(row => (row.state === 'unmet' ? { ...row, waitedMs: 500 } : row));
     expect(longestWait({ ...report, prerequisites: waited })).toBeUndefined();
   });
 

@@ -6,22 +6,22 @@ import { memoryTree } from '../../setup/support/memory-tree.ts';
 const waiting = 'version: 1\nprerequisites: { data: { path: /srv/data } }\n';
 const identity = () => ({ host: 'n1', bootId, trigger: 'boot' as const, pid: 401, version: '0.1.0' });
 
-function booting(options: NodeOptions): { one: CliNode; login: () => string | undefined } {
+function booting(options: NodeOptions): { machine: CliNode; login: () => string | undefined } {
   const tree = memoryTree();
   return {
-    one: node({ ...options, tree, system: { identity } }),
+    machine: node({ ...options, tree, system: { identity } }),
     login: () => (tree.content.has(loginMessagePath) ? tree.text(loginMessagePath) : undefined),
   };
 }
 
 test('a boot that waits has a login message until its cluster runs', async () => {
-  const { one, login } = booting({ file: waiting });
-  const run = await one.begin('up');
-  await one.world.host.clock.advance(2000);
+  const { machine, login } = booting({ file: waiting });
+  const run = await machine.begin('up');
+  await machine.world.host.clock.advance(2000);
   expect(login()).toBeUndefined();
-  await one.world.host.clock.advance(2000);
+  await machine.world.host.clock.advance(2000);
   expect(login()).toMatch(/^muster waits for its prerequisites .*\nTo see why: muster status\n.*: muster down\n$/);
-  one.world.host.files.put('/srv/data');
+  machine.world.host.files.put('/srv/data');
   await run.end();
   expect(login()).toBeUndefined();
 });
@@ -30,15 +30,15 @@ test.each<[string, NodeOptions]>([
   ['muster holds this node', { cmdline: 'nocluster' }],
   ['muster could not start', { daemons: { corosync: { starts: [{ ends: { exitStatus: 8 } }] } } }],
 ])('"%s" stays after the run, until muster down', async (words, options) => {
-  const { one, login } = booting(options);
-  await one.run('up');
+  const { machine, login } = booting(options);
+  await machine.run('up');
   expect(login()).toContain(words);
-  await one.run('down');
+  await machine.run('down');
   expect(login()).toBeUndefined();
 });
 
 test('a node in its cluster has none, even if pcsd fails', async () => {
-  const { one, login } = booting({ daemons: { pcsd: { starts: [{ ends: { exitStatus: 1 } }] } } });
-  expect((await one.run('up')).code).toBe(1);
+  const { machine, login } = booting({ daemons: { pcsd: { starts: [{ ends: { exitStatus: 1 } }] } } });
+  expect((await machine.run('up')).code).toBe(1);
   expect(login()).toBeUndefined();
 });

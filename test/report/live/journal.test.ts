@@ -7,18 +7,18 @@ const withSan = (more = '') => `version: 1\nprerequisites:\n  san: { tcp: "${por
 
 function booting(file: string): CliNode {
   const identity = () => ({ host: 'n1', bootId, trigger: 'boot' as const, pid: 401, version: '0.1.0' });
-  const one = node({ file, system: { identity }, console: { errIsJournal: true } });
-  one.world.host.network.set(portal, 'refused');
-  return one;
+  const machine = node({ file, system: { identity }, console: { errIsJournal: true } });
+  machine.world.host.network.set(portal, 'refused');
+  return machine;
 }
 
 /** Runs `muster up` as muster.service does: again after each exit status 124. */
-async function bootWithSanAfter(delay: number, one: CliNode): Promise<{ lines: string[]; attempts: number }> {
-  const { clock, network } = one.world.host;
+async function bootWithSanAfter(delay: number, machine: CliNode): Promise<{ lines: string[]; attempts: number }> {
+  const { clock, network } = machine.world.host;
   clock.schedule(delay, () => network.set(portal, 'open'));
   const lines: string[] = [];
   for (let attempts = 1; ; attempts += 1) {
-    const { code, err } = await one.run('up');
+    const { code, err } = await machine.run('up');
     lines.push(...err.split('\n').filter(line => line !== ''));
     if (code !== 124) return { lines, attempts };
     await clock.advance(1000);
@@ -52,11 +52,11 @@ describe('advice', () => {
   const mount = '  data: { mount: /srv/data, required: false, timeout: 45s }\n';
 
   test('comes once when a wait has become long, and names its prerequisite', async () => {
-    const one = booting(withSan(mount));
-    const run = await one.begin('up');
-    await one.world.host.clock.advance(29_000);
+    const machine = booting(withSan(mount));
+    const run = await machine.begin('up');
+    await machine.world.host.clock.advance(29_000);
     expect(run.err).not.toContain('daemon-reload');
-    await one.world.host.clock.advance(2000);
+    await machine.world.host.clock.advance(2000);
     expect(run.err).toMatch(/^<6>data: to do: after adding one:\n<6> +systemctl daemon-reload$/m);
     expect(run.err).toMatch(/^<6>data: it has no line in \/etc\/fstab/m);
     expect((await run.end()).err.match(/<\d> +systemctl daemon-reload$/gm)).toHaveLength(1);
@@ -68,9 +68,9 @@ describe('advice', () => {
   });
 
   test('comes at once if waiting cannot help', async () => {
-    const one = booting('version: 1\nprerequisites: { store: { unit: mystroe.service } }\n');
-    const { err } = await one.run('up');
-    expect(one.world.host.clock.now()).toBeLessThan(30_000);
+    const machine = booting('version: 1\nprerequisites: { store: { unit: mystroe.service } }\n');
+    const { err } = await machine.run('up');
+    expect(machine.world.host.clock.now()).toBeLessThan(30_000);
     expect(err).toMatch(/^<3>store: broken: .*\n<3>store: /m);
   });
 });
@@ -104,31 +104,31 @@ describe('the journal of a boot that is stuck for three hours', () => {
   });
 
   test('stays short with `start: true`, although muster repeats the refused start', async () => {
-    const one = booting(withSan('  store: { unit: mystroe.service, start: true, required: false }\n'));
-    const { lines, attempts } = await bootWithSanAfter(175 * minute, one);
+    const machine = booting(withSan('  store: { unit: mystroe.service, start: true, required: false }\n'));
+    const { lines, attempts } = await bootWithSanAfter(175 * minute, machine);
     expect(lines.length + attempts * linesOfSystemd).toBeLessThanOrEqual(60);
   });
 
   test('stays short if the reason changes all the time', async () => {
-    const one = booting(withSan());
-    const { clock, network } = one.world.host;
+    const machine = booting(withSan());
+    const { clock, network } = machine.world.host;
     for (let second = 0; second < 174 * 60; second += 20)
       clock.schedule(second * 1000, () => network.set(portal, second % 40 === 0 ? 'refused' : 'silent'));
-    const { lines } = await bootWithSanAfter(175 * minute, one);
+    const { lines } = await bootWithSanAfter(175 * minute, machine);
     expect(lines.filter(line => line.includes('san: not met')).length).toBeGreaterThan(5);
     expect(lines.length).toBeLessThanOrEqual(60);
   });
 
   test('tells of a missing optional prerequisite once, and that delays the start no longer than its timeout', async () => {
-    const one = booting(withSan('  flag: { path: /run/flag, required: false, timeout: 2min }\n'));
-    const { lines } = await bootWithSanAfter(175 * minute, one);
+    const machine = booting(withSan('  flag: { path: /run/flag, required: false, timeout: 2min }\n'));
+    const { lines } = await bootWithSanAfter(175 * minute, machine);
     expect(lines.filter(line => line.includes('flag: not met within'))).toHaveLength(1);
     expect(lines).toContainEqual(expect.stringMatching(/^<6>corosync.service: ready at 2h 55min/));
   });
 
   test('gives up an optional prerequisite without a timeout within one deadline after the last required one', async () => {
-    const one = booting(withSan('  flag: { path: /run/flag, required: false }\n'));
-    await bootWithSanAfter(45 * minute, one);
-    expect(one.world.host.clock.now()).toBeLessThan(56 * minute);
+    const machine = booting(withSan('  flag: { path: /run/flag, required: false }\n'));
+    await bootWithSanAfter(45 * minute, machine);
+    expect(machine.world.host.clock.now()).toBeLessThan(56 * minute);
   });
 });

@@ -109,12 +109,12 @@ function listen({
   answer = () => Promise.resolve(),
 }: { longest?: number; answer?: () => Promise<void> } = {}) {
   const clock = createVirtualClock();
-  const heard: { at: number; status: string; extends: boolean }[] = [];
+  const received: { at: number; status: string; extends: boolean }[] = [];
   const status = createStatusNotifier({
     clock,
     longest: () => longest,
     notify: ([first = '', second]) => {
-      heard.push({ at: clock.now(), status: first, extends: second === 'EXTEND_TIMEOUT_USEC=600000000' });
+      received.push({ at: clock.now(), status: first, extends: second === 'EXTEND_TIMEOUT_USEC=600000000' });
       return answer();
     },
   });
@@ -124,17 +124,17 @@ function listen({
       status.sink(event);
     }
   };
-  return { clock, heard, status, play };
+  return { clock, received, status, play };
 }
 
 const waiting = () => runs.lateBoot().filter(({ at }) => at < 30_000);
 
 describe('what systemd is told of a run', () => {
   it('is how it ended, at last, and leaves no timer behind', async () => {
-    const { clock, heard, status, play } = listen();
+    const { clock, received, status, play } = listen();
     await play(runs.goodBoot());
     await status.close();
-    expect(heard.at(-1)).toEqual({
+    expect(received.at(-1)).toEqual({
       at: 8150,
       status: 'STATUS=ready after 8.2s: corosync, pacemaker and pcsd work',
       extends: false,
@@ -143,34 +143,34 @@ describe('what systemd is told of a run', () => {
   });
 
   it('is only how it ended when the run was short: nothing is in the way of its first steps', async () => {
-    const { heard, status, play } = listen();
+    const { received, status, play } = listen();
     await play(runs.allUpAlready());
-    const during = heard.length;
+    const during = received.length;
     await status.close();
-    expect([during, heard.length]).toEqual([0, 1]);
+    expect([during, received.length]).toEqual([0, 1]);
   });
 
   it('comes not more than once a second while events rain', async () => {
-    const { clock, heard, status, play } = listen();
+    const { clock, received, status, play } = listen();
     await play(waiting().slice(0, 1));
     for (let at = 10; at <= 10_000; at += 10) {
       await clock.advance(10);
       status.sink({ at, type: 'cluster-observed', cluster: { quorate: at % 20 === 0 } as never });
     }
-    expect(heard.length).toBeLessThanOrEqual(11);
+    expect(received.length).toBeLessThanOrEqual(11);
     await status.close();
   });
 
   it('has the elapsed time renewed every ten seconds at first, and every two minutes in a long wait', async () => {
-    const { clock, heard, status, play } = listen();
+    const { clock, received, status, play } = listen();
     await play(waiting());
     await clock.advance(60_000);
-    expect(heard.filter(({ at }) => at > 10_000 && at <= 60_000)).toHaveLength(5);
+    expect(received.filter(({ at }) => at > 10_000 && at <= 60_000)).toHaveLength(5);
     await clock.advance(hour);
-    const before = heard.length;
+    const before = received.length;
     await clock.advance(600_000);
-    expect(heard.length - before).toBe(5);
-    expect(new Set(heard.map(each => each.status)).size).toBe(heard.length);
+    expect(received.length - before).toBe(5);
+    expect(new Set(received.map(message => message.status)).size).toBe(received.length);
     await status.close();
   });
 
@@ -178,10 +178,10 @@ describe('what systemd is told of a run', () => {
     ['for three hours', 60_000, 3 * hour],
     ['for twice as long as the file lets it last', 4 * hour, 8 * hour],
   ])('lets it go on %s, and no longer', async (_, longest, bound) => {
-    const { clock, heard, status, play } = listen({ longest });
+    const { clock, received, status, play } = listen({ longest });
     await play(waiting());
     await clock.advance(bound + hour);
-    const asked = heard.filter(each => each.extends).map(({ at }) => at);
+    const asked = received.filter(message => message.extends).map(({ at }) => at);
     // Each of them is good for ten minutes.
     expect(Math.max(...asked.map((at, i) => at - (asked[i - 1] ?? 0)))).toBeLessThan(121_000);
     expect(asked.at(-1)).toBeGreaterThan(bound - 121_000);
@@ -190,16 +190,16 @@ describe('what systemd is told of a run', () => {
   });
 
   it('asks for no more time once the run was told to stop: that has a limit of its own', async () => {
-    const { clock, heard, status, play } = listen();
+    const { clock, received, status, play } = listen();
     await play([...waiting(), { at: 30_000, type: 'stop-requested', cause: 'SIGTERM', deferred: true }]);
     await clock.advance(60_000);
-    expect(heard.filter(({ at }) => at > 30_250)).not.toHaveLength(0);
-    expect(heard.filter(each => each.at > 30_250 && each.extends)).toEqual([]);
+    expect(received.filter(({ at }) => at > 30_250)).not.toHaveLength(0);
+    expect(received.filter(message => message.at > 30_250 && message.extends)).toEqual([]);
     await status.close();
   });
 
   it('asks for more while it takes a stack back: pacemaker alone may need longer', async () => {
-    const { clock, heard, status, play } = listen();
+    const { clock, received, status, play } = listen();
     await play([
       ...waiting(),
       { at: 30_000, type: 'service-requested', unit: 'pacemaker.service', attempt: 1 },
@@ -208,21 +208,21 @@ describe('what systemd is told of a run', () => {
       { at: 32_000, type: 'stop-requested', cause: 'SIGTERM', deferred: true },
     ]);
     await clock.advance(60_000);
-    expect(heard.filter(each => each.at > 32_250 && each.extends)).not.toEqual([]);
+    expect(received.filter(message => message.at > 32_250 && message.extends)).not.toEqual([]);
     await status.close();
   });
 
   it('waits for each message to be taken before the next one', async () => {
     const pending: (() => void)[] = [];
-    const { clock, heard, status, play } = listen({ answer: () => new Promise(resolve => pending.push(resolve)) });
+    const { clock, received, status, play } = listen({ answer: () => new Promise(resolve => pending.push(resolve)) });
     await play(runs.goodBoot());
-    expect(heard).toHaveLength(1);
+    expect(received).toHaveLength(1);
     const closed = status.close();
     pending.shift()?.();
     await clock.advance(0);
     pending.shift()?.();
     await closed;
-    expect(heard.map(each => each.status.slice(0, 14))).toEqual(['STATUS=waiting', 'STATUS=ready a']);
+    expect(received.map(message => message.status.slice(0, 14))).toEqual(['STATUS=waiting', 'STATUS=ready a']);
   });
 });
 

@@ -31,12 +31,12 @@ export function boot({ san = 3100, joined = 2598 }: { san?: number; joined?: num
     ...goodReport,
     gateMs: 5200 + shift,
     durationMs: ready,
-    prerequisites: goodReport.prerequisites.map(one => (one.name === 'san' ? { ...one, waitedMs: san } : one)),
-    services: goodReport.services.map(one => ({
-      ...one,
-      requestedMs: later(one.requestedMs),
-      activeMs: later(one.activeMs),
-      readyMs: one.unit === 'pacemaker.service' ? ready : later(one.readyMs),
+    prerequisites: goodReport.prerequisites.map(row => (row.name === 'san' ? { ...row, waitedMs: san } : row)),
+    services: goodReport.services.map(service => ({
+      ...service,
+      requestedMs: later(service.requestedMs),
+      activeMs: later(service.activeMs),
+      readyMs: service.unit === 'pacemaker.service' ? ready : later(service.readyMs),
     })),
   };
 }

@@ -7,16 +7,14 @@ import type { Report } from '../../../src/report/report.ts';
 export function chainOf(report: Report): string[] {
   const chain = criticalChain(report);
   const bounds = chain.flatMap(({ from, to }) => [from, to]);
-  expect([0, ...bounds, report.durationMs]).toEqual(
-    [0, ...bounds, report.durationMs].toSorted((one, other) => one - other),
-  );
+  expect([0, ...bounds, report.durationMs]).toEqual([0, ...bounds, report.durationMs].toSorted((a, b) => a - b));
   for (const [index, { from }] of chain.entries()) expect(from).toBe(chain[index - 1]?.to ?? 0);
   expect(chain.at(-1)?.to ?? 0).toBe(report.durationMs);
   return chain.map(segment => `${segment.from} ${segment.kind} ${describeSegment(segment)}`);
 }
 
 /** One segment in a line: `san, 1min 5s: not met yet: connection refused`. */
-function describeSegment({ from, to, name, words }: ChainSegment): string {
+function describeSegment({ from, to, name, caption }: ChainSegment): string {
   const took = formatDuration(to - from);
-  return name === '' ? `${took}: ${words}` : `${name}, ${took}: ${words}`;
+  return name === '' ? `${took}: ${caption}` : `${name}, ${took}: ${caption}`;
 }

@@ -33,7 +33,7 @@ export function readExposition(text: string): ReadonlyMap<string, Metric> {
       const metric = metrics.get(name);
       if (!metric || name !== current) throw new Error(`a sample away from its TYPE: ${line}`);
       const key = JSON.stringify(sample.labels);
-      if (metric.samples.some(one => JSON.stringify(one.labels) === key)) throw new Error(`twice: ${line}`);
+      if (metric.samples.some(earlier => JSON.stringify(earlier.labels) === key)) throw new Error(`twice: ${line}`);
       metric.samples.push(sample);
     }
   }

@@ -43,17 +43,17 @@ function checkSuite(suite: Element, index: number): void {
   const order = suite.children.map(({ tag }) => tag).join(' ');
   if (!/^properties( testcase)* system-out system-err$/.test(order)) throw new Error(`order of elements: ${order}`);
   const cases = suite.children.filter(({ tag }) => tag === 'testcase');
-  const counted = (tag: string) => cases.filter(one => one.children[0]?.tag === tag).length;
+  const counted = (tag: string) => cases.filter(testCase => testCase.children[0]?.tag === tag).length;
   const counts = [cases.length, counted('failure'), counted('error'), counted('skipped'), index].join();
   if ([tests, failures, errors, skipped, id].join() !== counts) throw new Error(`counts: ${counts}`);
   for (const property of suite.children[0]?.children ?? []) attributesOf(property, { name: token, value: /^/ });
   cases.forEach(checkCase);
 }
 
-function checkCase(one: Element): void {
-  attributesOf(one, { name: token, classname: token, time: decimal });
-  if (one.children.length > 1) throw new Error('more than one result of a case');
-  for (const result of one.children) {
+function checkCase(testCase: Element): void {
+  attributesOf(testCase, { name: token, classname: token, time: decimal });
+  if (testCase.children.length > 1) throw new Error('more than one result of a case');
+  for (const result of testCase.children) {
     expect([result.tag], ['failure', 'error', 'skipped'], 'result');
     attributesOf(result, { message: /^/, type: /./ });
     if (result.children.length > 0) throw new Error('elements in a result');
@@ -78,7 +78,7 @@ function attributesOf<Name extends string>(
 }
 
 function expect(found: readonly string[], allowed: readonly string[], what: string): void {
-  const wrong = found.find(one => !allowed.includes(one));
+  const wrong = found.find(candidate => !allowed.includes(candidate));
   if (wrong !== undefined) throw new Error(`${what} that is not allowed: ${wrong}`);
 }
 

@@ -19,18 +19,18 @@ export function stuckBoot(more: string = '', otherEntries: string = '', every: s
     identity: () => ({ host: 'n1', bootId, trigger, pid: 400, version: '0.1.0' }),
     notify: ([status = '']) => Promise.resolve(void statusLines.push(status)),
   };
-  const one = node({
+  const machine = node({
     file: `version: 1\ndeadline: 30s\n${more}prerequisites:\n  san: { tcp: "${san}", every: ${every} }\n${otherEntries}`,
     system,
   });
-  one.world.host.network.set(san, 'refused');
-  one.world.host.files.put('/proc/400/cmdline', { text: '/usr/sbin/muster\0up\0' });
+  machine.world.host.network.set(san, 'refused');
+  machine.world.host.files.put('/proc/400/cmdline', { text: '/usr/sbin/muster\0up\0' });
 
   const byHand = (...argv: string[]): Promise<Ended> => {
     trigger = 'manual';
-    return one.run(...argv).finally(() => (trigger = 'boot'));
+    return machine.run(...argv).finally(() => (trigger = 'boot'));
   };
-  return { ...one, statusLines, byHand };
+  return { ...machine, statusLines, byHand };
 }
 
 /** Runs one attempt after the other, until the boot has lasted at least this long. */

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { catalogue } from '../../../src/diagnose/diagnosis.ts';
-import { shellWords, stepsOf } from '../../../src/lib/advice.ts';
+import { stepsOf } from '../../../src/lib/advice.ts';
+import { splitQuotedWords } from '../../../src/lib/quoted-words.ts';
 import { foldLine, logSteps, wrapSteps } from '../../../src/report/text/steps.ts';
 
 const first = '  to do:   ';
@@ -44,7 +45,7 @@ test.each([80, 40])(
         .map(line => line.trim());
       expect(pasted).toEqual(expect.arrayContaining(stepsOf(remedy).flatMap(({ commands }) => commands)));
       const tooLong = lines.filter(line => line.length > columns);
-      expect(tooLong.filter(line => shellWords(line.replace(/ \\$/, '')).length > 1)).toEqual([]);
+      expect(tooLong.filter(line => splitQuotedWords(line.replace(/ \\$/, ''), 'shell').length > 1)).toEqual([]);
     }
   },
 );

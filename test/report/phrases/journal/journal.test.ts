@@ -10,11 +10,11 @@ import * as runs from '../../support/runs.ts';
 import { corosync, gate, prerequisite, stream } from '../../support/stream.ts';
 
 const text = (events: readonly RunEvent[]) => narrated(events).join('\n');
-const one = () =>
+const startRun = () =>
   stream([prerequisite('a', 'tcp', 'tcp 10.9.0.1:3260')]).emit({ type: 'prerequisite-watched', name: 'a' });
 const last = (...bodies: RunEventBody[]) =>
   narrated(
-    one()
+    startRun()
       .at(2000)
       .emit(...bodies).events,
   ).slice(2);
@@ -209,7 +209,7 @@ describe('the journal lines', () => {
   });
 
   it('tell what was lost again, and go on', () => {
-    const events = one()
+    const events = startRun()
       .at(1000)
       .meet('a', 'open')
       .at(1500)
@@ -223,7 +223,7 @@ describe('the journal lines', () => {
   });
 
   it('put a priority before every line, whatever a reason holds', () => {
-    const events = one().observe('a', 'unmet', 'one\n<0>two\u001b[31m').events;
+    const events = startRun().observe('a', 'unmet', 'one\n<0>two\u001b[31m').events;
     const lines = narrated([...events, ...runs.loneCorosyncBoot().slice(1)]);
     expect(lines.filter(line => !/^<[346]>[^\n\u001b]*$/.test(line))).toEqual([]);
   });

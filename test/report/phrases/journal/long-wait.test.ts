@@ -6,12 +6,12 @@ import { createProgressLines } from '../../../../src/report/phrases/journal.ts';
 import { narrated } from '../../support/narrated.ts';
 import { prerequisite, stream } from '../../support/stream.ts';
 
-const one = () =>
+const startRun = () =>
   stream([prerequisite('a', 'tcp', 'tcp 10.9.0.1:3260')]).emit({ type: 'prerequisite-watched', name: 'a' });
 
 describe('the journal lines of a long wait', () => {
   it('tell a reason that changes all the time now and then, for hours', () => {
-    const wait = one();
+    const wait = startRun();
     for (let second = 0; second < 6 * 3600; second += 2) {
       wait.at(second * 1000).observe('a', 'unmet', second % 4 === 0 ? 'no answer' : 'no route to host');
     }
@@ -33,7 +33,7 @@ describe('the journal lines of a long wait', () => {
   });
 
   it('tell how it was met after many changes', () => {
-    const wait = one();
+    const wait = startRun();
     for (let at = 0; at < 10_000; at += 1000) wait.at(at).observe('a', 'unmet', `try ${at}`);
     expect(narrated(wait.meet('a', 'open').events).slice(-2)).toEqual([
       '<6>a: not met: try 4000',
@@ -87,7 +87,7 @@ describe('the journal lines of a long wait', () => {
 
 /** Met for 4 s, and lost for 4 s, in turn. */
 function flapping(until: number) {
-  const wait = one();
+  const wait = startRun();
   for (let at = 0; at < until; at += 8000) {
     wait
       .at(at)

@@ -32,7 +32,7 @@ describe('the headline of a degraded run', () => {
   });
 
   it('names a required prerequisite that somebody has started the cluster without', () => {
-    const prerequisites = report.prerequisites.map(one => ({ ...one, required: true }));
+    const prerequisites = report.prerequisites.map(row => ({ ...row, required: true }));
     expect(headline({ ...report, prerequisites })).toMatch(/every service works; missing: nas \(required\)$/);
   });
 
@@ -43,7 +43,9 @@ describe('the headline of a degraded run', () => {
         : event,
     );
     const skipped = { ...reportOf(events) };
-    const services = skipped.services.map((each, i) => (i === 2 ? { ...each, state: 'failed' as const } : each));
+    const services = skipped.services.map((service, i) =>
+      i === 2 ? { ...service, state: 'failed' as const } : service,
+    );
     expect(headline({ ...skipped, services })?.replace(/\s+/g, ' ')).toBe(
       'DEGRADED after 23s on alpha: every required service works; missing: nas (skipped) and pcsd.service',
     );

@@ -54,7 +54,7 @@ describe('what a run waited for, in the text', () => {
     const seconds = chainLines(report, { ...style, all: true })
       .slice(1)
       .map(line => parseFloat(line.trim()));
-    expect(seconds.slice(0, 12).reduce((sum, each) => sum + each, 0)).toBe(78);
+    expect(seconds.slice(0, 12).reduce((sum, duration) => sum + duration, 0)).toBe(78);
     expect(report.durationMs).toBe(78_300);
   });
 
