@@ -26,9 +26,8 @@ export function behindTheGate(
 
   const listServicesRequiring = (name: string) =>
     laterServices.filter(({ requires }) => requires.includes(name)).map(({ unit }) => unit);
-  const awaitedBeforeCorosync = new Set(
-    config.services.flatMap(service => (laterServices.includes(service) ? [] : service.requires)),
-  );
+  const earlyServices = config.services.filter(service => !laterServices.includes(service));
+  const awaitedBeforeCorosync = new Set(earlyServices.flatMap(({ requires }) => requires));
   for (const { name, spec } of config.prerequisites)
     if (spec.kind === 'corosync-config' || listServicesRequiring(name).length === 0) awaitedBeforeCorosync.add(name);
 
@@ -37,9 +36,7 @@ export function behindTheGate(
   const afterByName = new Map(config.prerequisites.map(({ name, after }) => [name, after]));
   for (const name of awaitedBeforeCorosync)
     for (const earlier of afterByName.get(name) ?? []) awaitedBeforeCorosync.add(earlier);
-  return new Map(
-    [...afterByName.keys()]
-      .filter(name => !awaitedBeforeCorosync.has(name))
-      .map(name => [name, listServicesRequiring(name)]),
-  );
+
+  const deferred = [...afterByName.keys()].filter(name => !awaitedBeforeCorosync.has(name));
+  return new Map(deferred.map(name => [name, listServicesRequiring(name)]));
 }

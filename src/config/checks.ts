@@ -37,16 +37,15 @@ const memberOnlyUnits = [corosync, qdevice, pacemaker];
 const clusterUnits = [...memberOnlyUnits, pacemakerRemote, 'corosync-notifyd.service', 'dlm.service', 'sbd.service'];
 
 export function checkAll(merged: Merged): void {
-  for (const check of [
-    checkCycles,
-    checkServiceOrder,
-    checkResources,
-    checkNodeRole,
-    checkDaemonsAreRequired,
-    checkStableFitsDeadline,
-    checkStartedUnits,
-  ])
-    check(merged);
+  checkCycles(merged);
+  checkServiceOrder(merged);
+  checkSbdIsNotListed(merged);
+  checkReadyResources(merged);
+  checkResources(merged);
+  checkNodeRole(merged);
+  checkDaemonsAreRequired(merged);
+  checkStableFitsDeadline(merged);
+  checkStartedUnits(merged);
 }
 
 /**
@@ -70,26 +69,27 @@ function checkCycles({ prerequisites }: Merged): void {
 }
 
 /** Checks that the services can start in the order in which they are listed. */
-function checkServiceOrder({ services, units }: Merged): void {
+function checkServiceOrder({ units }: Merged): void {
   const [first, second] = units.filter(({ name }) => name === corosync || name === pacemaker);
   if (first?.name === pacemaker) {
     const hint = 'list corosync before pacemaker';
     reportAt(second, 'service-order', 'corosync cannot come after pacemaker, which needs it', hint);
   }
+}
 
-  // Refuse sbd under `services`, because only systemd may start it, together with corosync. Its unit has
-  // RefuseManualStart=.
+/** Only systemd may start sbd, together with corosync, because its unit has RefuseManualStart=. */
+function checkSbdIsNotListed({ units }: Merged): void {
   for (const sbd of units.filter(({ name }) => name === 'sbd.service')) {
     const hint = 'remove it from `services`; it stays enabled';
     reportAt(sbd, 'bad-value', 'only systemd starts `sbd`, together with corosync', hint);
   }
+}
 
-  // Only a service listed after pacemaker may use `ready: { resource: … }`, because nothing reports the state of
-  // cluster resources before pacemaker runs.
+/** Only a service after pacemaker may use `ready: { resource: … }`, because only pacemaker knows the resources. */
+function checkReadyResources({ services, units }: Merged): void {
   const pacemakerIndex = services.findIndex(({ unit }) => unit === pacemaker);
-  const unitsBeforePacemaker = new Set(
-    (pacemakerIndex === -1 ? services : services.slice(0, pacemakerIndex)).map(({ unit }) => unit),
-  );
+  const earlyServices = pacemakerIndex === -1 ? services : services.slice(0, pacemakerIndex);
+  const unitsBeforePacemaker = new Set(earlyServices.map(({ unit }) => unit));
   const reason = pacemakerIndex === -1 ? 'pacemaker is not among the services' : 'it does not come after pacemaker';
   for (const unit of units) {
     if (!unit.service || !unitsBeforePacemaker.has(unit.name)) continue;

@@ -42,7 +42,10 @@ export function uniqueNames(inUse: Iterable<string>): (name: string) => string {
   return name => {
     let number = lastNumbers.get(name) ?? 1;
     let unique = name;
-    while (taken.has(unique)) unique = `${name}-${++number}`;
+    while (taken.has(unique)) {
+      number += 1;
+      unique = `${name}-${number}`;
+    }
     lastNumbers.set(name, number);
     taken.add(unique);
     return unique;

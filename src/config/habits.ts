@@ -64,10 +64,15 @@ function coerceValue(node: Node, field: z.core.$ZodType): Node {
   if (text === '') return node;
 
   const { type, element } = getDefinition(field);
-  if (type === 'boolean' && new RegExp(flagPattern).test(text))
-    return createScalar(node, new RegExp(`^(${trueWords})$`).test(text), text);
-  if (element && getDefinition(unwrapSchema(element)).type === 'string') return asList(node);
-  return schemaNoteOf(field)?.pattern === durationPattern.source ? createScalar(node, text) : node;
+  if (type === 'boolean' && new RegExp(flagPattern).test(text)) {
+    const isTrue = trueWords.split('|').includes(text);
+    return createScalar(node, isTrue, text);
+  }
+
+  const expectsStringList = element !== undefined && getDefinition(unwrapSchema(element)).type === 'string';
+  if (expectsStringList) return asList(node);
+  const expectsDuration = schemaNoteOf(field)?.pattern === durationPattern.source;
+  return expectsDuration ? createScalar(node, text) : node;
 }
 
 /**

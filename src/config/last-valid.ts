@@ -25,31 +25,37 @@ const schema = z.strictObject({
 export async function keepValid(sources: readonly SourceText[], files: Files): Promise<void> {
   const copies = sources.map(({ file, text }) => ({ file, text }));
   const text = `${JSON.stringify({ schema: 'muster.last-valid/1', files: copies }, undefined, 2)}\n`;
-  if ((await files.read(lastValidPath, Infinity)) !== text) await files.write(lastValidPath, text, 0o600);
+  const savedText = await files.read(lastValidPath, Infinity);
+  if (savedText !== text) await files.write(lastValidPath, text, 0o600);
 }
 
 /** Returns the last valid configuration, or undefined if no usable copy was kept. Never throws. */
 export async function readLastValid(files: LoadOptions['files']): Promise<Config | undefined> {
-  // A configuration file counts as deleted only if it is certainly missing, not if stat fails on it for another reason.
-  const mayExist = async (path: string) => (await files.type(path).catch(logErrorAndUse('unreadable'))) !== undefined;
   try {
     if (await distrustOf(lastValidPath, files)) return undefined;
-    const saved = schema.parse(JSON.parse((await files.read(lastValidPath, Infinity)) ?? '')).files;
-    // The saved copy does not record the files' permissions. So muster treats them all as readable only by root, and
-    // never quotes their text.
-    const copies = saved.map(source => ({ ...source, isPrivate: true }));
-
-    const existence = await Promise.all(copies.map(({ file }) => mayExist(file)));
+    const copies = await readCopies(files);
+    const remaining = await dropDeletedFragments(copies, files);
     const optionalServices = await surroundings(files);
-    // Ignore the saved copy of a fragment that has since been deleted. Use all saved files if the rest is invalid
-    // without it, or if muster.yaml is deleted too.
-    const remaining = existence[0] ? copies.filter((_, index) => existence[index]) : copies;
-    return (
-      readConfig(remaining, undefined, optionalServices).config ??
-      readConfig(copies, undefined, optionalServices).config
-    );
+    const parse = (sources: readonly SourceText[]) => readConfig(sources, undefined, optionalServices).config;
+    // The remaining files may be invalid without a deleted fragment.
+    return parse(remaining) ?? parse(copies);
   } catch (error) {
     logError(error);
     return undefined;
   }
+}
+
+async function readCopies(files: Pick<Files, 'read'>): Promise<SourceText[]> {
+  const json = (await files.read(lastValidPath, Infinity)) ?? '';
+  const saved = schema.parse(JSON.parse(json));
+  // The copy does not record the files' permissions, so muster treats them all as private and never quotes them.
+  return saved.files.map(source => ({ ...source, isPrivate: true }));
+}
+
+/** Keeps all copies if muster.yaml is deleted too. */
+async function dropDeletedFragments(copies: SourceText[], files: Pick<Files, 'type'>): Promise<SourceText[]> {
+  // A file counts as deleted only if it is certainly missing, not if stat fails on it for another reason.
+  const types = await Promise.all(copies.map(({ file }) => files.type(file).catch(logErrorAndUse('unreadable'))));
+  const isMainFileDeleted = types[0] === undefined;
+  return isMainFileDeleted ? copies : copies.filter((_, index) => types[index] !== undefined);
 }

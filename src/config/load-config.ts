@@ -46,34 +46,66 @@ export type LoadResult = ReadResult & { readonly sources: readonly SourceText[] 
  */
 export async function loadConfig(options: LoadOptions): Promise<LoadResult> {
   const { file, files } = options;
-  const refused: Diagnostic[] = [];
-  const refuse = (path: string, problem: Problem) => {
-    const source = new Source({ file: path, text: '' });
-    source.report(startOfFile, ...problem);
-    refused.push(...source.diagnostics());
-  };
+  const mainPath = file ?? defaultFile;
+  const fragments = file === undefined ? await listFragments(files) : noFragments;
+  const paths = [mainPath, ...fragments.paths];
+  const { sources, diagnostics } = await readSources(paths, options);
 
-  const paths = [file ?? defaultFile];
+  const readErrors = [...fragments.diagnostics, ...diagnostics];
+  if (readErrors.length === 0) {
+    const optionalServices = await surroundings(files);
+    return { sources, ...readConfig(sources, undefined, optionalServices) };
+  }
+
+  // If a fragment is unreadable, the other files are still checked, so that the user sees all problems.
+  const hasMainFile = sources[0]?.file === mainPath;
+  const parseErrors = hasMainFile ? (readConfig(sources).diagnostics ?? []) : [];
+  return { sources, diagnostics: sortByFile([...readErrors, ...parseErrors], [...paths, dropInFolder]) };
+}
+
+interface FragmentList {
+  readonly paths: readonly string[];
+  readonly diagnostics: readonly Diagnostic[];
+}
+
+const noFragments: FragmentList = { paths: [], diagnostics: [] };
+
+async function listFragments(files: Pick<Files, 'list'>): Promise<FragmentList> {
   try {
-    const names = file === undefined ? await files.list(dropInFolder) : [];
-    for (const name of names?.filter(isDropIn).toSorted() ?? []) paths.push(`${dropInFolder}/${name}`);
+    const names = (await files.list(dropInFolder)) ?? [];
+    const fragmentNames = names.filter(isDropIn).toSorted();
+    return { paths: fragmentNames.map(name => `${dropInFolder}/${name}`), diagnostics: [] };
   } catch (error) {
-    refuse(dropInFolder, ['unreadable-file', `the folder cannot be read: ${messageOf(error)}`]);
+    const problem: Problem = ['unreadable-file', `the folder cannot be read: ${messageOf(error)}`];
+    return { paths: [], diagnostics: toFileDiagnostics(dropInFolder, problem) };
   }
+}
 
+async function readSources(
+  paths: readonly string[],
+  options: LoadOptions,
+): Promise<{ sources: SourceText[]; diagnostics: Diagnostic[] }> {
   const sources: SourceText[] = [];
+  const diagnostics: Diagnostic[] = [];
   for (const path of paths) {
-    const read = await readTrustedFile(path, options);
-    const isPrivate = !options.revealing && !(await isPublic(path, files));
-    if (read.ok) sources.push({ file: path, text: read.text, ...(isPrivate && { isPrivate }) });
-    else refuse(path, read.problem);
+    const result = await readTrustedFile(path, options);
+    const isPrivate = !options.revealing && !(await isPublic(path, options.files));
+    if (result.ok) sources.push({ file: path, text: result.text, ...(isPrivate && { isPrivate }) });
+    else diagnostics.push(...toFileDiagnostics(path, result.problem));
   }
-  if (refused.length === 0) return { sources, ...readConfig(sources, undefined, await surroundings(files)) };
+  return { sources, diagnostics };
+}
 
-  // If one file is missing, the others are still checked, so that the user sees all problems.
-  const rest = sources[0]?.file === paths[0] ? (readConfig(sources).diagnostics ?? []) : [];
-  const byFile = Map.groupBy([...refused, ...rest], diagnostic => diagnostic.file);
-  return { sources, diagnostics: [...new Set([...paths, dropInFolder])].flatMap(path => byFile.get(path) ?? []) };
+/** A problem of the whole file has no line of its own, so it points at the first one. */
+function toFileDiagnostics(path: string, problem: Problem): Diagnostic[] {
+  const source = new Source({ file: path, text: '' });
+  source.report(startOfFile, ...problem);
+  return source.diagnostics();
+}
+
+function sortByFile(diagnostics: readonly Diagnostic[], paths: readonly string[]): Diagnostic[] {
+  const byFile = Map.groupBy(diagnostics, ({ file }) => file);
+  return [...new Set(paths)].flatMap(path => byFile.get(path) ?? []);
 }
 
 /**
@@ -81,20 +113,25 @@ export async function loadConfig(options: LoadOptions): Promise<LoadResult> {
  * list of services. An unreadable corosync.conf is ignored here and reported elsewhere.
  */
 export async function surroundings(files: LoadOptions['files']): Promise<Surroundings> {
-  const typeOf = (root: string, unit: string) => files.type(`${root}/systemd/system/${unit}`).catch(logError);
+  const getUnitFileType = (root: string, unit: string) => files.type(`${root}/systemd/system/${unit}`).catch(logError);
   const roots = ['/usr/lib', '/usr/local/lib', '/etc', '/lib'];
-  const isInstalled = async (unit: string) => (await Promise.all(roots.map(root => typeOf(root, unit)))).some(Boolean);
+  const isInstalled = async (unit: string) => {
+    const types = await Promise.all(roots.map(root => getUnitFileType(root, unit)));
+    return types.some(Boolean);
+  };
 
-  const [conf, pacemaker, pcsd, inEtc] = await Promise.all([
+  const [corosyncConf, hasPacemakerUnit, hasPcsdUnit, pcsdTypeInEtc] = await Promise.all([
     readCorosyncConf(files, largestFile).catch(logError),
     isInstalled('pacemaker.service'),
     isInstalled('pcsd.service'),
-    typeOf('/etc', 'pcsd.service'),
+    getUnitFileType('/etc', 'pcsd.service'),
   ]);
 
-  // Leave pcsd out of the default services if its unit is masked (a link to /dev/null) or not installed. If even
-  // pacemaker.service is missing from the searched folders, the units may be elsewhere, so pcsd counts as installed.
-  return { quorumDevice: quorumOptions(conf ?? '').hasDevice, pcsd: inEtc !== 'character' && (pcsd || !pacemaker) };
+  // A masked unit is a link to /dev/null.
+  const isPcsdMasked = pcsdTypeInEtc === 'character';
+  // If even pacemaker.service is missing, the units may be in another folder, so pcsd counts as installed.
+  const isPcsdInstalled = hasPcsdUnit || !hasPacemakerUnit;
+  return { quorumDevice: quorumOptions(corosyncConf ?? '').hasDevice, pcsd: isPcsdInstalled && !isPcsdMasked };
 }
 
 type ReadFileResult = { readonly ok: true; readonly text: string } | { readonly ok: false; readonly problem: Problem };

@@ -15,7 +15,11 @@ export type NameResolver = (word: string) => string[];
 export function createNameResolver(entries: readonly Named[]): NameResolver {
   const names = new Set(entries.map(({ name }) => name));
   const byUnit = Map.groupBy(entries, ({ unit }) => unit);
-  return word => (names.has(word) ? [word] : (byUnit.get(completeUnitName(word)) ?? []).map(({ name }) => name));
+  return word => {
+    if (names.has(word)) return [word];
+    const entriesOfUnit = byUnit.get(completeUnitName(word)) ?? [];
+    return entriesOfUnit.map(({ name }) => name);
+  };
 }
 
 export function asNamed({ name, spec }: Prerequisite): Named {

@@ -139,7 +139,8 @@ export function planRun(config: Config, timeouts: UnitTimeouts = noneKnown): Pla
   const longest = computeLongestWait(config, services, timeouts);
   // The critical path is the `after` chain of prerequisites that times out last. In a tie the chain with the most
   // members wins, then the first one.
-  const criticalPath = namesOf([...chains.values()].sort((a, b) => b.at - a.at || b.length - a.length)[0]);
+  const [slowestChain] = [...chains.values()].sort((a, b) => b.at - a.at || b.length - a.length);
+  const criticalPath = namesOf(slowestChain);
   return { deadline, pause: rejoin.pause, stopAfterPacemaker, prerequisites, services, longest, criticalPath };
 }
 

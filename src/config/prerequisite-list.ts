@@ -45,7 +45,10 @@ function nameListItems(items: readonly Node[], { source, kinds, earlier }: ListC
 
   const listed = items.flatMap((item): Listed[] => {
     if (named.has(item)) return entriesOf(item).map(entry => ({ entry: withUnitKind(entry) }));
-    if (!isUnit(item)) return [{ entry: entryAt(makeUnique(deriveItemName(item, kinds)), item), item }];
+    if (!isUnit(item)) {
+      const derivedName = makeUnique(deriveItemName(item, kinds));
+      return [{ entry: entryAt(derivedName, item), item }];
+    }
 
     const name = unitNames.get(item);
     // An alias repeats the same node, and a unit counts once.
@@ -86,11 +89,13 @@ function isNamed(item: Node, kinds: KindTable): boolean {
     if (kind?.parts) return false;
     if (isMap(value)) return true;
     if (unitKeyPattern.test(key) || fieldNames.includes(key)) return false;
+    if (kind) return hasSuffix(value) && !kind.schema.safeParse({ [key]: textOf(value) }).success;
+    if (hasSuffix(value)) return true;
+
     // `- file: /etc/key` has another word for a kind, and no name.
     const isKindWord = synonymOf(key, Object.keys(kinds)) !== undefined || isThing(key) || key === 'sleep';
-    const isOtherWord = isScalar(value) && isKindWord;
-    if (!kind) return (entriesOf(item).length === 1 && !isOtherWord) || hasSuffix(value);
-    return hasSuffix(value) && !kind.schema.safeParse({ [key]: textOf(value) }).success;
+    if (isKindWord && isScalar(value)) return false;
+    return entriesOf(item).length === 1;
   };
   return entriesOf(item).length > 0 && entriesOf(item).every(isNamedEntry);
 }

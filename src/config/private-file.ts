@@ -26,7 +26,8 @@ export async function isPublic(path: string, files: Pick<Files, 'entry'>): Promi
     const entry = await files.entry(join(currentPath, name)).catch(logError);
     if (!entry || symlinkCount > maxSymlinks) return false;
     if (entry.target === undefined) {
-      if ((entry.mode & (entry.type === 'directory' ? othersMayEnter : othersMayRead)) === 0) return false;
+      const neededPermission = entry.type === 'directory' ? othersMayEnter : othersMayRead;
+      if ((entry.mode & neededPermission) === 0) return false;
       currentPath = join(currentPath, name);
       continue;
     }

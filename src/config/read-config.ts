@@ -46,14 +46,10 @@ export function readConfig(
   optionalServices: Surroundings = { quorumDevice: false, pcsd: true },
 ): ReadResult {
   const sources = texts.map(text => new Source(text));
-  const parsedFiles: ParsedFile[] = [];
-  for (const [index, source] of sources.entries()) {
-    const earlier = parsedFiles.flatMap(parsed => parsed.prerequisites.map(({ name }) => name));
-    const parsed = parseFile({ source, kinds, earlier }, index === 0);
-    if (parsed) parsedFiles.push(parsed);
-  }
+  const parsedFiles = parseFiles(sources, kinds);
   const written = mergeFiles(parsedFiles, optionalServices);
-  const implicit = implicitPrerequisites(written, kinds);
+  const implicit = declareImplicitPrerequisites(written, kinds);
+
   // Check references between entries only if every file could be parsed. An unparsed file may define the prerequisites
   // that would seem to be missing.
   const isComplete = parsedFiles.length === sources.length;
@@ -66,25 +62,38 @@ export function readConfig(
   const diagnostics = sources.flatMap(source => source.diagnostics({ concealed }));
   if (diagnostics.length > 0) return { diagnostics };
 
+  return { config: deepFreeze(buildConfig(merged, implicit, texts)) };
+}
+
+/** Leaves out the files whose settings are unknown, such as those with syntax errors. */
+function parseFiles(sources: readonly Source[], kinds: KindTable): ParsedFile[] {
+  const parsedFiles: ParsedFile[] = [];
+  for (const [index, source] of sources.entries()) {
+    const earlier = parsedFiles.flatMap(parsed => parsed.prerequisites.map(({ name }) => name));
+    const parsed = parseFile({ source, kinds, earlier }, index === 0);
+    if (parsed) parsedFiles.push(parsed);
+  }
+  return parsedFiles;
+}
+
+function buildConfig(merged: Merged, implicit: readonly Prerequisite[], texts: readonly SourceText[]): Config {
   const { top, services } = merged;
-  const foreign = foreignComments(texts);
-  const config: Config = {
+  const declared = merged.prerequisites.flatMap(({ prerequisite }) => prerequisite ?? []);
+  const nonUtf8Comments = foreignComments(texts);
+  return {
     sources: texts.map(({ file }) => file),
-    ...(foreign.length > 0 && { foreignComments: foreign }),
+    ...(nonUtf8Comments.length > 0 && { foreignComments: nonUtf8Comments }),
     deadline: top.deadline ?? defaults.deadline,
     bootWait: top.bootWait ?? defaults.bootWait,
     onUnmet: top.onUnmet ?? defaults.onUnmet,
-    prerequisites: [...merged.prerequisites.flatMap(({ prerequisite }) => prerequisite ?? []), ...implicit],
+    prerequisites: [...declared, ...implicit],
     services,
-    // A fragment adds to `stopAfterPacemaker` instead of replacing it. A unit that silently left the list could stop
-    // before pacemaker and get the node fenced.
-    stopAfterPacemaker: [...new Set(parsedFiles.flatMap(parsed => parsed.top.stopAfterPacemaker ?? []))],
+    stopAfterPacemaker: top.stopAfterPacemaker ?? [],
     stack: withDefaults<Stack>(defaults.stack, top.stack),
     fallback: top.fallback ?? defaults.fallback,
     publish: top.publish ?? defaults.publish,
     rejoin: withDefaults<Rejoin>(defaults.rejoin, top.rejoin),
   };
-  return { config: deepFreeze(config) };
 }
 
 const bareListHint = 'put the lines `version: 1` and `prerequisites:` above the list';
@@ -109,19 +118,10 @@ function parseFile(context: ListContext, isMain: boolean): ParsedFile | null {
 
   if (!isMap(root)) {
     const message = `the file must be a mapping of keys to values, not ${nameOf(root)}`;
-    return source.report(
-      root,
-      'wrong-type',
-      message,
-      general(isSeq(root) ? bareListHint : 'begin with the line `version: 1`'),
-    );
+    const hint = isSeq(root) ? bareListHint : 'begin with the line `version: 1`';
+    return source.report(root, 'wrong-type', message, general(hint));
   }
-  if (isMain && !entryOf(root, 'version')) {
-    const hint = /^---/m.test(source.text)
-      ? 'add the line `version: 1` below `---`'
-      : 'begin the file with the line `version: 1`';
-    source.report(startOfFile, 'missing-key', '`version` is missing', general(hint));
-  }
+  if (isMain && !entryOf(root, 'version')) reportMissingVersion(source);
 
   const prerequisites = entryOf(root, 'prerequisites')?.value;
   const services = entryOf(root, 'services');
@@ -134,6 +134,15 @@ function parseFile(context: ListContext, isMain: boolean): ParsedFile | null {
   };
 }
 
+function reportMissingVersion(source: Source): void {
+  const hasDocumentMarker = /^---/m.test(source.text);
+  const hint = hasDocumentMarker
+    ? 'add the line `version: 1` below `---`'
+    : 'begin the file with the line `version: 1`';
+  source.report(startOfFile, 'missing-key', '`version` is missing', general(hint));
+}
+
+/** Returns an empty hint for a key that is only misspelt, so that the caller adds "did you mean". */
 function hintForUnknownKey(entry: Entry, root: Node, kinds: KindTable): Advice | undefined {
   if (entry.key.source === 'timeout' && !entryOf(root, 'deadline')) return general(adviceForTimeout);
   const unused = Object.keys(topFields.shape).filter(key => !entryOf(root, key));
@@ -153,17 +162,35 @@ function hintForUnknownKey(entry: Entry, root: Node, kinds: KindTable): Advice |
  * changes or extends the list.
  */
 function mergeFiles(parsedFiles: readonly ParsedFile[], optionalServices: Surroundings): Merged {
-  const prerequisites = new Map(parsedFiles.flatMap(parsed => parsed.prerequisites).map(entry => [entry.name, entry]));
-  const units = new Map(parsedFiles.flatMap(parsed => parsed.units ?? []).map(entry => [entry.name, entry]));
-  const base = parsedFiles[0]?.units ? [] : listDefaultUnits(optionalServices);
-  const order = [...new Set([...base, ...units.keys()])];
+  const prerequisites = indexByName(parsedFiles.flatMap(parsed => parsed.prerequisites));
+  const units = indexByName(parsedFiles.flatMap(parsed => parsed.units ?? []));
+  const [mainFile] = parsedFiles;
+  const defaultUnits = mainFile?.units ? [] : listDefaultUnits(optionalServices);
+  const startOrder = [...new Set([...defaultUnits, ...units.keys()])];
+  const services = startOrder.flatMap(unit => {
+    const declared = units.get(unit);
+    if (!declared) return defaultService(unit);
+    return declared.service ?? [];
+  });
 
   return {
-    top: parsedFiles.reduce<TopFields>((top, parsed) => ({ ...top, ...parsed.top }), {}),
+    top: mergeTopLevel(parsedFiles.map(({ top }) => top)),
     prerequisites: [...prerequisites.values()],
-    services: order.flatMap(unit => (units.has(unit) ? (units.get(unit)?.service ?? []) : defaultService(unit))),
-    units: order.flatMap(unit => units.get(unit) ?? []),
+    services,
+    units: startOrder.flatMap(unit => units.get(unit) ?? []),
   };
+}
+
+function indexByName<Item extends { readonly name: string }>(items: readonly Item[]): Map<string, Item> {
+  return new Map(items.map(item => [item.name, item]));
+}
+
+function mergeTopLevel(settingsPerFile: readonly TopFields[]): TopFields {
+  const merged = settingsPerFile.reduce<TopFields>((earlier, later) => ({ ...earlier, ...later }), {});
+  // A fragment adds to `stopAfterPacemaker` instead of replacing it. A unit that silently left the list could stop
+  // before pacemaker and get the node fenced.
+  const units = settingsPerFile.flatMap(({ stopAfterPacemaker }) => stopAfterPacemaker ?? []);
+  return { ...merged, stopAfterPacemaker: [...new Set(units)] };
 }
 
 /**
@@ -177,12 +204,13 @@ function listDefaultUnits({ quorumDevice, pcsd }: Surroundings): readonly string
 
 /**
  * Returns the prerequisite `corosync-config`, which muster adds by itself. corosync would fail if it started with a
- * broken corosync.conf or before its ring address exists.
+ * broken corosync.conf or before its ring address exists. Reports another entry that has taken the name.
  */
-function implicitPrerequisites({ top, services, prerequisites }: Merged, kinds: KindTable): Prerequisite[] {
+function declareImplicitPrerequisites({ top, services, prerequisites }: Merged, kinds: KindTable): Prerequisite[] {
   const name = 'corosync-config';
-  const wanted = top.implicit !== false && services.some(({ unit }) => unit === corosync);
-  if (!kinds[name] || !wanted || prerequisites.some(({ kind }) => kind === name)) return [];
+  const isWanted = top.implicit !== false && services.some(({ unit }) => unit === corosync);
+  const isDeclared = prerequisites.some(({ kind }) => kind === name);
+  if (!kinds[name] || !isWanted || isDeclared) return [];
 
   const namesake = prerequisites.find(entry => entry.name === name);
   if (namesake) {

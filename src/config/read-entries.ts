@@ -8,27 +8,29 @@ import { quote } from '../lib/terminal-text.ts';
 import { completeUnitName, isUnitName, unitType } from '../systemd/unit-name.ts';
 import type { Prerequisite, Service } from './config.ts';
 import type { Advice } from './diagnostic.ts';
-import * as fields from './fields.ts';
-import type { KindTable, TableKind } from './kind-table.ts';
-import { asList, fieldNames, mapAt } from './habits.ts';
 import {
-  adviceForKind,
-  adviceForName,
-  adviceForOtherKey,
-  adviceForPrerequisite,
-  adviceForServices,
-  general,
-} from './hints.ts';
+  commonFields,
+  longestName,
+  mostPrerequisites,
+  pollingFields,
+  pollingFrom,
+  prerequisiteName,
+  serviceFields,
+  serviceFrom,
+} from './fields.ts';
+import type { KindTable, TableKind } from './kind-table.ts';
+import { asList, mapAt } from './habits.ts';
+import { adviceForName, adviceForPrerequisite, adviceForServices, general } from './hints.ts';
 import type { Named } from './names.ts';
-import { meantBy } from './other-words.ts';
+import { parseConditionKind, parseConditionSpec, type ConditionParseContext } from './parse-condition.ts';
 import { fieldsOf, oneLineOf, type Fields } from './plain.ts';
 import { listPrerequisites, unitOf, type ListContext, type Listed } from './prerequisite-list.ts';
 import { rewriteEntry, rewriteSection, type Surrounding } from './rewrite/hint.ts';
 import { reportStrayFields, type Row } from './rewrite/stray-fields.ts';
 import { allowedKeys } from './schema-paths.ts';
 import { Source, type SourceSpan } from './source-text.ts';
-import { didYouMean, reportUnknownKey, validate } from './validate.ts';
-import { entriesOf, entryOf, follow, isNothing, nameOf, parseYaml, placeOf, textOf } from './yaml.ts';
+import { validate } from './validate.ts';
+import { entriesOf, entryOf, isNothing, nameOf, parseYaml, placeOf, textOf } from './yaml.ts';
 import type { Entry, MapNode, Node } from './yaml.ts';
 
 /**
@@ -59,8 +61,8 @@ export interface DeclaredService extends Mention {
   readonly service: Service | null;
 }
 
-const commonKeys = allowedKeys(fields.commonFields);
-const pollingKeys = allowedKeys(fields.pollingFields);
+const commonKeys = allowedKeys(commonFields);
+const pollingKeys = allowedKeys(pollingFields);
 const sharedKeys = [...commonKeys, ...pollingKeys];
 
 export function readPrerequisites(section: Node | undefined, context: ListContext): DeclaredPrerequisite[] {
@@ -73,23 +75,16 @@ export function readPrerequisites(section: Node | undefined, context: ListContex
   if (!listed) {
     const advice =
       rewriteSection(section, hintContext) ?? general('list units under it, or items such as `- mount: PATH`');
-    source.report(
-      section,
-      'wrong-type',
-      `\`prerequisites\` must be a list or a mapping, not ${nameOf(section)}`,
-      advice,
-    );
+    const message = `\`prerequisites\` must be a list or a mapping, not ${nameOf(section)}`;
+    source.report(section, 'wrong-type', message, advice);
     return [];
   }
 
-  const extra = listed[fields.mostPrerequisites];
-  if (extra) source.report(extra.entry.key, 'too-many', `more than ${fields.mostPrerequisites} prerequisites`);
-  const kept = listed.slice(0, fields.mostPrerequisites);
-  const strayIndexes = reportStrayFields(
-    kept.map(listedEntry => toSectionItem(listedEntry, context)),
-    source,
-    hintContext,
-  );
+  const extra = listed[mostPrerequisites];
+  if (extra) source.report(extra.entry.key, 'too-many', `more than ${mostPrerequisites} prerequisites`);
+  const kept = listed.slice(0, mostPrerequisites);
+  const items = kept.map(listedEntry => toSectionItem(listedEntry, context));
+  const strayIndexes = reportStrayFields(items, source, hintContext);
   return kept
     .filter((_, index) => !strayIndexes.has(index))
     .map(({ entry, item }) =>
@@ -105,7 +100,8 @@ function toSectionItem({ entry: { key, value }, item }: Listed, { kinds, earlier
   if (!item && isNothing(value)) return { at: key, name: key.source, fields: {}, isComplete };
   if (!item && !isComplete) return { at: key, fields: fieldsOf(mapAt(key, [[key.source, value]])), isComplete };
   // In a fragment, an item with fields replaces an earlier entry only if it has a name.
-  return { at: key, name: item && earlier.length === 0 ? undefined : key.source, fields: fieldsOf(value), isComplete };
+  const needsName = !item || earlier.length > 0;
+  return { at: key, name: needsName ? key.source : undefined, fields: fieldsOf(value), isComplete };
 }
 
 /** Returns what a hint must know to show prerequisites that fit into `section` and are valid. */
@@ -123,11 +119,8 @@ export function surroundingOf(section: Node | undefined, kinds: KindTable): Surr
 function parsePrerequisite({ entry, item }: Listed, source: Source, kinds: KindTable): DeclaredPrerequisite {
   const { key: at, value: map } = entry;
   const name = at.source;
-  const isNameValid = fields.prerequisiteName.test(name);
-  if (!isNameValid) {
-    const hint = `use letters, digits, \`-\`, \`_\` and \`.\`, at most ${fields.longestName}, and start with a letter or digit`;
-    source.report(at, 'bad-name', `${quote(name)} cannot be the name of a prerequisite`, general(hint));
-  }
+  const isNameValid = prerequisiteName.test(name);
+  if (!isNameValid) reportInvalidName(name, at, source);
   if (!isMap(map)) {
     const advice = adviceForPrerequisite(entry);
     if (item) source.report(item, 'wrong-type', 'this item is neither a unit nor a mapping with a kind', advice);
@@ -138,13 +131,13 @@ function parsePrerequisite({ entry, item }: Listed, source: Source, kinds: KindT
   const scope = { source, kinds, common: sharedKeys, depth: 0 };
   const kind = parseConditionKind(map, at, scope);
   const spec = kind && parseOutermostCondition(kind, map, scope);
-  const common = validate(fields.commonFields, map, source, { only: key => commonKeys.includes(key) });
-  const pollingSettings = validate(fields.pollingFields, map, source, { only: key => pollingKeys.includes(key) });
+  const common = validate(commonFields, map, source, { only: key => commonKeys.includes(key) });
+  const pollingSettings = validate(pollingFields, map, source, { only: key => pollingKeys.includes(key) });
 
   let prerequisite: Prerequisite | null = null;
   if (isNameValid && spec && common && pollingSettings) {
     const { description, required = true, timeout, after = [], stable = 0 } = common;
-    const polling = fields.pollingFrom(pollingSettings);
+    const polling = pollingFrom(pollingSettings);
     prerequisite = { name, description, spec, required, timeout, after, stable, polling, implicit: false };
   }
 
@@ -159,6 +152,11 @@ function parsePrerequisite({ entry, item }: Listed, source: Source, kinds: KindT
     starts: findUnitStarts(map, source),
     prerequisite,
   };
+}
+
+function reportInvalidName(name: string, at: SourceSpan, source: Source): void {
+  const hint = `use letters, digits, \`-\`, \`_\` and \`.\`, at most ${longestName}, and start with a letter or digit`;
+  source.report(at, 'bad-name', `${quote(name)} cannot be the name of a prerequisite`, general(hint));
 }
 
 /**
@@ -217,8 +215,8 @@ function findUnitStarts(node: Node, source: Source, negated = false, found: Unit
 
   const unit = entryOf(node, 'unit')?.value;
   const start = entryOf(node, 'start');
-  if (isScalar(unit) && isScalar(start?.value) && start.value.value === true)
-    found.push({ name: completeUnitName(unit.source), source, at: start.key, negated });
+  const isStarted = isScalar(start?.value) && start.value.value === true;
+  if (isStarted && isScalar(unit)) found.push({ name: completeUnitName(unit.source), source, at: start.key, negated });
 
   if (isSeq(node)) for (const item of node.items) findUnitStarts(item, source, negated, found);
   for (const { key, value } of entriesOf(node)) findUnitStarts(value, source, negated || key.source === 'not', found);
@@ -241,18 +239,22 @@ export function readServices(
     const settings = isScalar(at) ? { unit: at.source } : fieldsOf(at);
     return { at, fields: settings, isComplete: settings?.['unit'] !== undefined };
   });
-  const isValid = (joined: Fields) => fields.serviceFields.safeParse(joined).success;
+  const isValid = (joined: Fields) => serviceFields.safeParse(joined).success;
   const strayIndexes = reportStrayFields(rows, source, { section: value, isValid });
   const services = value.items
     .filter((_, index) => !strayIndexes.has(index))
     .flatMap(item => parseService(item, source, kinds) ?? []);
+  reportDuplicateServices(services, source);
+  return services;
+}
+
+function reportDuplicateServices(services: readonly Mention[], source: Source): void {
   const firstLines = new Map<string, number>();
   for (const { name, at } of services) {
     const line = firstLines.get(name);
     if (line === undefined) firstLines.set(name, source.lineOf(at));
     else source.report(at, 'duplicate-service', `${quote(name)} is listed twice: first in line ${line}`);
   }
-  return services;
 }
 
 function parseService(node: Node, source: Source, kinds: KindTable): DeclaredService | null {
@@ -266,12 +268,13 @@ function parseService(node: Node, source: Source, kinds: KindTable): DeclaredSer
   }
 
   const [only, second] = node.items;
-  if (only && !second && isMap(only.value) && !Object.hasOwn(fields.serviceFields.shape, only.key.source)) {
+  const isSingleMapping = only !== undefined && !second && isMap(only.value);
+  if (isSingleMapping && !Object.hasOwn(serviceFields.shape, only.key.source)) {
     const advice = adviceForServices(node, true);
     return source.report(only.key, 'missing-key', `${quote(only.key.source)} is not a field of a service`, advice);
   }
 
-  const settings = validate(fields.serviceFields, node, source);
+  const settings = validate(serviceFields, node, source);
   const named = entryOf(node, 'unit')?.value;
   const readyEntry = entryOf(node, 'ready');
   const unit = named && textOf(named) !== '' ? parseUnitName(named, source) : null;
@@ -279,12 +282,12 @@ function parseService(node: Node, source: Source, kinds: KindTable): DeclaredSer
   const requires = parseNameList(node, 'requires', source);
   if (!unit) return null;
 
-  const service = settings && ready !== null ? fields.serviceFrom(unit.name, settings, ready) : null;
+  const service = settings && ready !== null ? serviceFrom(unit.name, settings, ready) : null;
   return { ...unit, requires, service };
 }
 
 export function defaultService(unit: string): Service {
-  return fields.serviceFrom(unit, {});
+  return serviceFrom(unit, {});
 }
 
 function parseUnitName(at: Node, source: Source): Mention | null {
@@ -293,12 +296,8 @@ function parseUnitName(at: Node, source: Source): Mention | null {
   const type = unitType(name) ?? 'unit';
   if (type !== 'service') {
     const hint = 'to wait for it, move it to `prerequisites`';
-    return source.report(
-      at,
-      'bad-value',
-      `${quote(text)} is a ${type}, and muster starts services only`,
-      general(hint),
-    );
+    const message = `${quote(text)} is a ${type}, and muster starts services only`;
+    return source.report(at, 'bad-value', message, general(hint));
   }
   if (isUnitName(name)) return { name, source, at };
 
@@ -321,130 +320,4 @@ function parseReadyCondition(entry: Entry, source: Source, kinds: KindTable): Co
   for (const { at } of findUnitStarts(entry.value, source))
     source.report(at, 'bad-value', message, { hint: 'remove `start`' });
   return spec;
-}
-
-/**
- * The context for reading one condition such as `{ tcp: … }`. The condition is a prerequisite, the `ready` of a
- * service, or nested under `all`, `any`, `atLeast` or `not`.
- */
-interface ConditionParseContext {
-  readonly source: Source;
-  readonly kinds: KindTable;
-  /**
-   * The keys that apply to a whole prerequisite, such as `timeout`, and so are not allowed inside `all`, `any`,
-   * `atLeast` or `not`. The caller validates their values.
-   */
-  readonly common: readonly string[];
-  /** How many levels of `all`, `any`, `atLeast` or `not` enclose the condition. */
-  readonly depth: number;
-}
-
-/**
- * `all`, `any`, `atLeast` and `not` may be nested this deep. Deeper nesting is unreadable, and slow because each level
- * scans all levels below it.
- */
-const maxNestingDepth = 5;
-
-/**
- * Returns the kind of a prerequisite, such as `tcp`, by looking at the keys of its YAML mapping. Reports an error if
- * the keys name no kind or several. The error points at the wrong key, or else at the position `owner`.
- */
-function parseConditionKind(map: MapNode, owner: SourceSpan, scope: ConditionParseContext): TableKind | null {
-  const { source, kinds } = scope;
-  const [first, second] = map.items.map(({ key }) => key).filter(key => Object.hasOwn(kinds, key.source));
-  const kind = first && kinds[first.source];
-  if (!kind) return reportNoKind(map, owner, scope);
-
-  if (second) {
-    const hint =
-      scope.depth > 0
-        ? 'write two parts, each with one kind'
-        : 'write two prerequisites, each with one kind: all of them have to be met';
-    return source.report(second, 'two-kinds', `a second kind beside ${quote(kind.key)}`, general(hint));
-  }
-  return kind;
-}
-
-/**
- * Reports a prerequisite that has no key for a known kind, such as `tcp` or `mount`. A key such as `timout` is reported
- * as a misspelled option, and the first other unknown key as an unknown kind.
- */
-function reportNoKind(map: MapNode, owner: SourceSpan, { source, kinds, common }: ConditionParseContext): null {
-  const allowed = Object.keys(kinds);
-  const advise = (word: string) => didYouMean(meantBy(word, allowed)) ?? adviceForKind(word);
-
-  let unknownKind: Entry | undefined;
-  for (const entry of map.items.filter(({ key }) => !common.includes(key.source))) {
-    if (advise(entry.key.source) || fieldNames.includes(entry.key.source) || !meantBy(entry.key.source, common))
-      unknownKind ??= entry;
-    else reportUnknownKey(entry, map, source, { allowed: common });
-  }
-
-  if (!unknownKind) {
-    const hint = 'write its fields beside the kind that they belong to, as in `{ unit: …, required: false }`';
-    return source.report(owner, 'no-kind', 'a kind is missing, so there is nothing to wait for', {
-      allowed,
-      ...general(hint),
-    });
-  }
-  const { key } = unknownKind;
-  const advice = adviceForOtherKey(unknownKind) ?? general(advise(key.source));
-  return source.report(key, 'unknown-kind', `unknown kind ${quote(key.source)}`, { allowed, ...advice });
-}
-
-/**
- * Validates the settings of one condition, such as `{ tcp: … }`, and reads the conditions nested in it. `reportedKeys` lists
- * the keys that the caller has already reported as errors.
- */
-function parseConditionSpec(
-  kind: TableKind,
-  map: MapNode,
-  scope: ConditionParseContext,
-  reportedKeys: readonly string[] = [],
-): ConditionSpec | null {
-  const { source, common, depth } = scope;
-  const kindKeys = allowedKeys(kind.schema);
-  const allowed = depth === 0 ? [...kindKeys, ...common] : kindKeys;
-  const unknown = map.items.filter(({ key }) => !allowed.includes(key.source) && !reportedKeys.includes(key.source));
-  for (const entry of unknown) {
-    if (common.includes(entry.key.source)) {
-      const message = `\`${entry.key.source}\` belongs to the whole prerequisite, not to a part`;
-      source.report(entry.key, 'not-of-parts', message, general('write it beside the outermost combination'));
-    } else reportUnknownKey(entry, map, source, { allowed });
-  }
-
-  const settings = validate(kind.schema, map, source, { only: key => kindKeys.includes(key) });
-  const parts = kind.parts && parseNestedConditions(kind.parts, map, { ...scope, depth: depth + 1 });
-  if (settings === null || parts === null || unknown.length > 0) return null;
-
-  const shown = source.isPrivate && kind.conceal ? kind.conceal(settings) : settings;
-  // The cast is correct because `kind.key` and `settings` belong to the same kind of prerequisite. TypeScript loses
-  // that link when the kind is looked up by name.
-  return { kind: kind.key, settings: parts ? { ...settings, parts } : shown } as ConditionSpec;
-}
-
-function parseNestedConditions(
-  { path, form }: Required<TableKind>['parts'],
-  map: MapNode,
-  scope: ConditionParseContext,
-): ConditionSpec[] | null {
-  const { source, depth } = scope;
-  const [node, key, missing] = follow(map, path);
-  const nodes = form === 'one' ? [node] : isSeq(node) && node.items;
-  // If the nested conditions of `all`, `any` and the like are missing or not a list, schema validation has already
-  // reported that.
-  if (missing !== undefined || !key || !nodes) return null;
-
-  const parts = nodes.map(part => {
-    if (!isMap(part)) {
-      const message = `${quote(key.source)}: a part must be a mapping with a kind, not ${nameOf(part)}`;
-      return source.report(placeOf(part, key), 'wrong-type', message, general('such as `{ mount: /srv/data }`'));
-    }
-    const start = part.items[0]?.key ?? part;
-    if (depth > maxNestingDepth)
-      return source.report(start, 'too-deep', `combinations can be nested ${maxNestingDepth} deep, not deeper`);
-    const kind = parseConditionKind(part, start, scope);
-    return kind && parseConditionSpec(kind, part, scope);
-  });
-  return parts.every(part => part !== null) ? parts : null;
 }

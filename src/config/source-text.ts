@@ -80,21 +80,26 @@ export class Source {
    * Records a problem at a position in the file. It returns null, so that a parsing function can return the call in
    * place of the invalid value.
    */
-  report({ range: [start, end] }: SourceSpan, ...problem: Problem): null {
-    const { text, problems } = this;
+  report(at: SourceSpan, ...problem: Problem): null {
+    const { problems } = this;
     if (problems.length > maxProblems) return null;
 
+    const [code, message, advice = {}] = problems.length < maxProblems ? problem : tooManyProblems;
+    const safeMessage = redactFileText(printable(message));
+    const diagnostic: Diagnostic = { severity: 'error', code, message: safeMessage, ...this.locate(at) };
+    const hint = typeof advice === 'function' ? advice() : advice;
+    problems.push(attachHint(diagnostic, hint));
+    return null;
+  }
+
+  private locate({ range: [start, end] }: SourceSpan): Pick<Diagnostic, 'file' | 'line' | 'column' | 'length'> {
+    const { text } = this;
     const from = Math.min(Math.max(start, 0), text.length);
     const { line, col } = this.lines.linePos(from);
     const restOfLine = text.slice(from, this.lines.lineStarts[line]).replace(/\r?\n$/, '');
     const column = Array.from(text.slice(from - col + 1, from)).length + 1;
     const { length } = Array.from(restOfLine.slice(0, Math.max(end - from, 0)));
-
-    const [code, message, advice = {}] = problems.length < maxProblems ? problem : tooManyProblems;
-    const place = { file: this.original.file, line, column, length };
-    const bare: Diagnostic = { severity: 'error', code, message: redactFileText(printable(message)), ...place };
-    problems.push(attachHint(bare, typeof advice === 'function' ? advice() : advice));
-    return null;
+    return { file: this.original.file, line, column, length };
   }
 
   /**
@@ -105,8 +110,10 @@ export class Source {
     const before = this.problems.length;
     const result = read();
     const first = this.problems[before];
-    const advice = first && this.problems.length <= maxProblems ? findHint() : undefined;
-    if (first && advice) this.problems.splice(before, Infinity, attachHint(first.problem, advice));
+    if (!first || this.problems.length > maxProblems) return result;
+
+    const hint = findHint();
+    if (hint) this.problems.splice(before, Infinity, attachHint(first.problem, hint));
     return result;
   }
 
@@ -131,20 +138,22 @@ export class Source {
   }
 
   /**
-   * Reports control characters and bytes that are not UTF-8. Returns null if the text is not worth parsing, because it
+   * Reports control characters and bytes that are not UTF-8. Returns false if the text is not worth parsing, because it
    * is too large or binary.
    */
-  validateText(): true | null {
+  validateText(): boolean {
     if (this.isTooLarge) {
       const hint = 'this is probably the wrong file';
-      return this.report(startOfFile, 'too-large', 'the file is larger than 512 KiB', { hint });
+      this.report(startOfFile, 'too-large', 'the file is larger than 512 KiB', { hint });
+      return false;
     }
 
     const forbidden = Array.from(this.text.matchAll(forbiddenCharacterPattern));
     const [first] = forbidden;
     if (first && forbidden.length > maxForbiddenCharacters) {
       const message = `this is not a text file: ${describeCharacter(first[0])} and ${forbidden.length - 1} more like it`;
-      return this.report(span(first.index), 'not-text', message, { hint: 'the file must be UTF-8 text' });
+      this.report(span(first.index), 'not-text', message, { hint: 'the file must be UTF-8 text' });
+      return false;
     }
 
     const hint = 'the file must be UTF-8 text without control characters';

@@ -9,7 +9,8 @@ interface UnsafePermissions {
   readonly remedy: string;
 }
 
-const othersMayWrite = 0o022;
+const groupOrWorldWritable = 0o022;
+const worldWritable = 0o002;
 const sticky = 0o1000;
 /** The kernel follows at most this many symbolic links in one path. */
 const maxSymlinks = 40;
@@ -33,7 +34,8 @@ export async function distrustOf(path: string, files: Pick<Files, 'entry'>): Pro
     if (unsafe) return unsafe;
 
     if (entry.target === undefined) continue;
-    if (++symlinkCount > maxSymlinks)
+    symlinkCount += 1;
+    if (symlinkCount > maxSymlinks)
       return { message: `${path} leads through too many links`, remedy: 'name the file by its real path' };
     currentPath = entry.target.startsWith('/') ? '/' : join(currentPath, '..');
     remainingParts.unshift(...splitPath(entry.target));
@@ -50,7 +52,10 @@ function checkOwnerAndMode(path: string, { type, owner, mode }: FileEntry): Unsa
   if (owner !== 0) return describe(`belongs to user ${owner}`, type === 'symlink' ? 'chown -h root' : 'chown root');
 
   // Skip the mode of a symbolic link, because Linux ignores it and always shows it as writable for everybody.
-  const open = type !== 'symlink' && (mode & othersMayWrite) !== 0;
-  if (!open || (type === 'directory' && (mode & sticky) !== 0)) return undefined;
-  return describe(`is writable for ${(mode & 0o002) === 0 ? 'its group' : 'everybody'}`, 'chmod go-w');
+  if (type === 'symlink' || (mode & groupOrWorldWritable) === 0) return undefined;
+  const isStickyFolder = type === 'directory' && (mode & sticky) !== 0;
+  if (isStickyFolder) return undefined;
+
+  const writers = (mode & worldWritable) === 0 ? 'its group' : 'everybody';
+  return describe(`is writable for ${writers}`, 'chmod go-w');
 }

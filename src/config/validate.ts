@@ -39,7 +39,8 @@ export function validate<T>(
   const entries = entriesOf(map).filter(({ key }) => only(key.source));
   // A key named `__proto__` cannot pollute a prototype here, because `toJSON` and `Object.fromEntries` both treat it as
   // an ordinary key.
-  const result = schema.safeParse(Object.fromEntries(entries.map(({ key, value }) => [key.source, value.toJSON()])));
+  const values = Object.fromEntries<unknown>(entries.map(({ key, value }) => [key.source, value.toJSON()]));
+  const result = schema.safeParse(values);
   if (result.success) return result.data;
 
   const reported = new Set<string>();
@@ -117,8 +118,12 @@ export function reportUnknownKey(
     if (customHint?.hint !== undefined) return { allowed, ...customHint };
     const unused = allowed.filter(key => !entryOf(map, key));
     const hint = adviceForKey(entry, map, allowed) ?? didYouMean(synonymOf(entry.key.source, unused));
-    const other = hint === undefined && customHint === undefined ? adviceForOtherKey(entry) : undefined;
-    return { allowed, ...(other ?? general(hint ?? didYouMean(meantBy(entry.key.source, unused)))) };
+    if (hint !== undefined) return { allowed, ...general(hint) };
+
+    const misplacedHint = customHint ? undefined : adviceForOtherKey(entry);
+    if (misplacedHint) return { allowed, ...misplacedHint };
+    const intendedKey = meantBy(entry.key.source, unused);
+    return { allowed, ...general(didYouMean(intendedKey)) };
   });
 }
 
@@ -152,8 +157,8 @@ function describeIssue(issue: Issue, node: Node): ValueProblem {
   if (issue.code === 'invalid_type') return describeWrongType(issue, node, customMessage);
 
   const text = textOf(node);
-  const message =
-    customMessage ?? describeRangeLimit(issue) ?? `${text === '' ? nameOf(node) : quote(text)} is not allowed here`;
+  const shownValue = text === '' ? nameOf(node) : quote(text);
+  const message = customMessage ?? describeRangeLimit(issue) ?? `${shownValue} is not allowed here`;
   if (issue.code === 'invalid_value') return describeWrongEnumValue(issue.values.map(String), node, message);
   return ['bad-value', message];
 }

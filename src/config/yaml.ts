@@ -1,6 +1,6 @@
 /** Parses a text into nodes of the yaml package (YAML 1.2, core schema), and reports all syntax errors at once. */
 import { Composer, isAlias, isMap, isScalar, isSeq, Parser, Scalar, YAMLParseError } from 'yaml';
-import type { CST, Document, Pair, ParsedNode, YAMLMap, YAMLSeq } from 'yaml';
+import type { Alias, CST, Document, Pair, ParsedNode, YAMLMap, YAMLSeq } from 'yaml';
 import { quote } from '../lib/terminal-text.ts';
 import type { Problem } from './diagnostic.ts';
 import { span, tokensOf, type Source, type SourceSpan } from './source-text.ts';
@@ -45,7 +45,8 @@ const maxNodes = 100_000;
  * content cannot be checked then. Its time and memory are bounded, and it never throws.
  */
 export function parseYaml(source: Source): Node | 'empty' | null {
-  const tokens = source.validateText() && tokenizeWithinLimits(source);
+  if (!source.validateText()) return null;
+  const tokens = tokenizeWithinLimits(source);
   if (!tokens) return null;
 
   // Use the yaml package's Composer directly, because parseDocument() would tokenise the text a second time.
@@ -56,7 +57,8 @@ export function parseYaml(source: Source): Node | 'empty' | null {
   if (next) document.errors.push(new YAMLParseError([next.range[0], next.range[1]], 'MULTIPLE_DOCS', ''));
 
   if (!checkSyntax(document, source)) return null;
-  return !document.contents || isNothing(document.contents) ? 'empty' : normalise(document.contents, source);
+  if (!document.contents || isNothing(document.contents)) return 'empty';
+  return normalise(document.contents, source);
 }
 
 /**
@@ -67,7 +69,8 @@ function tokenizeWithinLimits(source: Source): string[] | null {
   const tokens: string[] = [];
   let openBrackets = 0;
   for (const { token, at } of tokensOf(source.text)) {
-    if (tokens.push(token) > maxTokens)
+    tokens.push(token);
+    if (tokens.length > maxTokens)
       return source.report(span(at), 'too-large', `the file has more than ${maxTokens} words and symbols`);
     if (token === '{' || token === '[') openBrackets += 1;
     if (token === '}' || token === ']') openBrackets -= 1;
@@ -97,20 +100,27 @@ function normalise(contents: ParsedNode, source: Source): Node | null {
   function walk(node: ParsedNode, depth: number): ParsedNode {
     if (state.stopped) return node;
     if (depth > maxDepth) return stop(node, tooDeep);
-    if (--state.budget < 0) return stop(node, ['too-large', `the file has more than ${maxNodes} values`]);
+    state.budget -= 1;
+    if (state.budget < 0) return stop(node, ['too-large', `the file has more than ${maxNodes} values`]);
 
-    if (isAlias(node)) {
-      const anchored = anchors.get(node.source);
-      if (anchored) state.budget -= countNodes(anchored);
-      else source.report(node, 'bad-alias', `there is no ${quote(`&${node.source}`)} before this`);
-      state.incomplete ||= !anchored;
-      return state.budget < 0 ? stop(node, ['too-large', 'aliases make the file far too large']) : (anchored ?? node);
-    }
-
+    if (isAlias(node)) return resolveAlias(node);
     if (isSeq(node)) node.items = node.items.map(item => walk(item, depth + 1));
     if (isMap(node)) walkMap(node, depth);
     if (node.anchor !== undefined) anchors.set(node.anchor, node);
     return node;
+  }
+
+  function resolveAlias(alias: Alias.Parsed): ParsedNode {
+    const anchored = anchors.get(alias.source);
+    if (!anchored) {
+      source.report(alias, 'bad-alias', `there is no ${quote(`&${alias.source}`)} before this`);
+      state.incomplete = true;
+      return alias;
+    }
+
+    state.budget -= countNodes(anchored);
+    if (state.budget < 0) return stop(alias, ['too-large', 'aliases make the file far too large']);
+    return anchored;
   }
 
   function walkMap(map: YAMLMap.Parsed, depth: number): void {

@@ -51,11 +51,9 @@ export function rewriteEntry({ key, value }: Entry, item: Node | undefined, cont
   const rewritten = rewrite(item ?? value, context, (written, remarks) =>
     item ? meantByItem(written, remarks) : meantByEntry(key.source, written, remarks),
   );
-  if (
-    !rewritten ||
-    (onlyRenamesKeys(value, rewritten) && (item !== undefined || rewritten.guesses[0]?.name === key.source))
-  )
-    return undefined;
+  if (!rewritten) return undefined;
+  const keepsName = item !== undefined || rewritten.guesses[0]?.name === key.source;
+  if (keepsName && onlyRenamesKeys(value, rewritten)) return undefined;
   return adviceFrom(`write this ${isSeq(context.section) ? 'item' : 'entry'} as`, rewritten, context, key);
 }
 
