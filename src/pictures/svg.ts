@@ -96,8 +96,11 @@ function drawHead(plot: Plot): Markup {
   for (const [what, caption] of lines) {
     below.push(text(left, y + 14, 'strong', what));
     const shown = isAdvice(what) ? wrapAdvice(caption, columns - 12) : wrapToThreeLines(caption, columns - 12);
-    for (const line of shown)
-      below.push(text(left + 74 + 6 * line.search(/\S|$/), (y += 18) - 4, '', line.trimStart()));
+    for (const line of shown) {
+      y += 18;
+      const indent = 6 * line.search(/\S|$/);
+      below.push(text(left + 74 + indent, y - 4, '', line.trimStart()));
+    }
   }
 
   plot.y = y + 20;

@@ -27,10 +27,16 @@ export function longestWait(report: Report): ReportedPrerequisite | undefined {
   // If required prerequisites were late or broken, the longest wait is chosen among them alone. They ended the run,
   // whereas the other unmet ones might still have been met.
   const decisive = report.prerequisites.filter(row => row.required && (row.state === 'late' || row.state === 'broken'));
-  const thresholdMs = (decisive.length > 0 ? undefined : queueWait(report)) ?? minWaitMs;
-  return (decisive.length > 0 ? decisive : report.prerequisites)
-    .filter(({ waitedMs }) => waitedMs >= thresholdMs)
-    .sort((a, b) => b.waitedMs - a.waitedMs)[0];
+  if (decisive.length > 0) return pickSlowest(decisive, minWaitMs);
+  return pickSlowest(report.prerequisites, queueWait(report) ?? minWaitMs);
+}
+
+function pickSlowest(
+  rows: readonly ReportedPrerequisite[],
+  thresholdMs: Milliseconds,
+): ReportedPrerequisite | undefined {
+  const slow = rows.filter(({ waitedMs }) => waitedMs >= thresholdMs);
+  return slow.sort((a, b) => b.waitedMs - a.waitedMs)[0];
 }
 
 /**

@@ -232,7 +232,12 @@ function wrapDescription(text: string, firstWidth: number, width: number, style:
  * Builds the JSON of `muster plan`. Keys may be added, but never renamed or removed. Durations are milliseconds. `ok`
  * is true if the exit status is 0.
  */
-export function planDocument(plan: Plan, findings: readonly Finding[], ok: boolean, nextBoot?: NextBoot) {
+export function planDocument(
+  plan: Plan,
+  findings: readonly Finding[],
+  ok: boolean,
+  nextBoot?: NextBoot,
+): Record<string, unknown> {
   const { deadline, prerequisites, services, longest, criticalPath } = plan;
   return {
     schema: 'muster.plan/1',

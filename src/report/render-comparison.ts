@@ -12,8 +12,11 @@ import type { ShownReport } from './whole-boot.ts';
 import { bootLines } from './phrases/boot.ts';
 import { describeStart, outcomeWords, paintOutcome } from './phrases/outcome.ts';
 
+type JsonFields = ReturnType<typeof toJsonFields>;
+type ComparisonJson = JsonFields & { schema: string; wholeBoots: JsonFields | null };
+
 /** Builds the JSON of a comparison. Keys may be added, but never renamed or removed. Times are milliseconds. */
-export function comparisonDocument(ofRuns: Comparison, ofBoots?: Comparison) {
+export function comparisonDocument(ofRuns: Comparison, ofBoots?: Comparison): ComparisonJson {
   return { schema: 'muster.comparison/1', ...toJsonFields(ofRuns), wholeBoots: ofBoots ? toJsonFields(ofBoots) : null };
 }
 

@@ -11,7 +11,7 @@ import { describeTrigger, outcomeWords, paintOutcome } from './phrases/outcome.t
  * Builds the JSON of `muster report --list`. Keys may be added, but never renamed or removed. Times are milliseconds
  * since the run began.
  */
-export function runsDocument(storedRuns: readonly KeptRun[]) {
+export function runsDocument(storedRuns: readonly KeptRun[]): { schema: string; runs: object[] } {
   const runs = storedRuns.map(run => {
     const { exitCode, reason, durationMs, gateMs } = run.report;
     const longest = longestWait(run.report);
@@ -84,7 +84,12 @@ function findCommonZone(runs: readonly KeptRun[]): string | undefined {
   return zones.size === 1 && zone !== '' ? zone.replace(/^(Z|\+00:?00)$/, 'UTC') : undefined;
 }
 
-export function reference({ boot, number, report }: KeptRun) {
+interface RunReference extends Pick<Report, 'bootId' | 'startedAt' | 'trigger' | 'outcome'> {
+  readonly boot: number;
+  readonly run: number;
+}
+
+export function reference({ boot, number, report }: KeptRun): RunReference {
   const { startedAt, trigger, outcome } = report;
   return { boot: boot.offset, bootId: boot.bootId, run: number, startedAt, trigger, outcome };
 }

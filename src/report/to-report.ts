@@ -75,6 +75,8 @@ function buildPrerequisiteEntry(
   // (`requiredBy`) may be awaited until the run ends, so its waiting time counts until then.
   const waitEndedAt = planned.requiredBy.length > 0 ? until : (state.waitEndedAt ?? until);
 
+  const waitedUntil = isUnmet ? waitEndedAt : row.since;
+
   return {
     name: planned.name,
     kind: planned.kind,
@@ -82,7 +84,7 @@ function buildPrerequisiteEntry(
     text: planned.text,
     required: planned.required,
     state: isUnmet ? 'unmet' : status,
-    waitedMs: watchedAt === undefined ? 0 : round(Math.max(0, (isUnmet ? waitEndedAt : row.since) - watchedAt)),
+    waitedMs: watchedAt === undefined ? 0 : round(Math.max(0, waitedUntil - watchedAt)),
     requiredBy: planned.requiredBy,
     timeoutMs: planned.timeout ?? null,
     watchedMs: toRunTime(watchedAt),

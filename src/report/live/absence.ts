@@ -29,8 +29,13 @@ export function followAbsence(
   let state = initialState;
   let writing = Promise.resolve();
 
-  const writeMessage = (fact: string) => (writing = writing.then(() => pointToMuster(fact, units, ports)));
-  const removeMessage = () => (writing = writing.then(() => removeLoginMessage(ports)));
+  const writeMessage = (fact: string) => {
+    writing = writing.then(() => pointToMuster(fact, units, ports));
+    return writing;
+  };
+  const removeMessage = () => {
+    writing = writing.then(() => removeLoginMessage(ports));
+  };
   const cancelTimer = () => messageTimer.abort();
 
   ports.clock
@@ -47,7 +52,8 @@ export function followAbsence(
       // is then removed.
       const isInCluster = lastDaemon === undefined || state.services.get(lastDaemon)?.status === 'ready';
       const fact = isInCluster ? undefined : explainAbsence(event);
-      void (fact === undefined ? removeMessage() : writeMessage(fact));
+      if (fact === undefined) removeMessage();
+      else void writeMessage(fact);
     },
     async close() {
       cancelTimer();

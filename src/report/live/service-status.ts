@@ -85,11 +85,11 @@ export function createStatusNotifier({ notify, clock, longest }: StatusNotifierO
     // Once muster is told to stop, EXTEND_TIMEOUT_USEC= would extend TimeoutStopSec= too. So muster then sends it only
     // while it is stopping cluster services, because pacemaker alone may take half an hour.
     const isRollingBack = state.services.rows().some(({ status }) => status === 'stopping');
-    const shouldExtend = (!stop || isRollingBack) && !end && now - run.at < mayLast;
+    const isWorking = !end && (!stop || isRollingBack);
 
-    await notify(
-      present(`STATUS=${statusLine(state, now)}`, shouldExtend && `EXTEND_TIMEOUT_USEC=${timeoutExtensionMs * 1000}`),
-    );
+    const assignments = [`STATUS=${statusLine(state, now)}`];
+    if (isWorking && now - run.at < mayLast) assignments.push(`EXTEND_TIMEOUT_USEC=${timeoutExtensionMs * 1000}`);
+    await notify(assignments);
   };
 
   const sleep = (duration: Milliseconds, signals: readonly AbortSignal[]) =>
@@ -105,9 +105,8 @@ export function createStatusNotifier({ notify, clock, longest }: StatusNotifierO
 
       wake = new AbortController();
       const elapsed = clock.now() - clockOffset - (state.run?.at ?? 0);
-      await sleep(Math.min(maxRefreshMs, Math.max(minRefreshMs, elapsed * refreshShare)) - minSendIntervalMs, [
-        wake.signal,
-      ]);
+      const refreshMs = Math.min(maxRefreshMs, Math.max(minRefreshMs, elapsed * refreshShare));
+      await sleep(refreshMs - minSendIntervalMs, [wake.signal]);
       wake = undefined;
     }
     if (hasChanged) await sendStatus();
