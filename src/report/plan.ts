@@ -228,16 +228,19 @@ function wrapDescription(text: string, firstWidth: number, width: number, style:
   return rest === '' ? [first] : [first, ...wrapWhole(rest, width, style)];
 }
 
+type JsonObject = Readonly<Record<string, unknown>>;
+
+interface PlanJson extends JsonObject {
+  readonly prerequisites: readonly (JsonObject & Pick<PlannedPrerequisite, 'name' | 'requiredBy'>)[];
+  readonly gate: { readonly after: readonly string[]; readonly deadlineMs: Milliseconds };
+  readonly services: readonly (JsonObject & Pick<PlannedService, 'unit' | 'requires'>)[];
+}
+
 /**
  * Builds the JSON of `muster plan`. Keys may be added, but never renamed or removed. Durations are milliseconds. `ok`
  * is true if the exit status is 0.
  */
-export function planDocument(
-  plan: Plan,
-  findings: readonly Finding[],
-  ok: boolean,
-  nextBoot?: NextBoot,
-): Record<string, unknown> {
+export function planDocument(plan: Plan, findings: readonly Finding[], ok: boolean, nextBoot?: NextBoot): PlanJson {
   const { deadline, prerequisites, services, longest, criticalPath } = plan;
   return {
     schema: 'muster.plan/1',

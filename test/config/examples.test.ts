@@ -23,7 +23,7 @@ describe('the examples', () => {
     expect(prerequisites?.filter(({ required, timeout }) => required && timeout !== undefined)).toEqual([]);
   });
 
-  it('starter file holds a node up by nothing that it would not wait for anyway', () => {
+  it('the starter file adds no wait of its own', () => {
     const nothing = readConfig([{ file: 'muster.yaml', text: 'version: 1\n' }]).config;
     expect(readConfig([source('muster.yaml')]).config).toEqual({ ...nothing, sources: ['muster.yaml'] });
   });

@@ -69,12 +69,12 @@ describe('the default services', () => {
     expect(config?.services.map(({ unit }) => unit.replace('.service', ''))).toEqual(expected);
   });
 
-  it('have no pcsd where /lib is no link to /usr/lib and has the units', async () => {
+  it('omit pcsd if a separate /lib has the unit of pacemaker but not of pcsd', async () => {
     const { config } = await load({ [main]: { text: valid }, '/lib/systemd/system/pacemaker.service': { text: '' } });
     expect(config?.services.map(({ unit }) => unit)).toEqual(['corosync.service', 'pacemaker.service']);
   });
 
-  it('have none that is masked', async () => {
+  it('omit a masked pcsd', async () => {
     const masked = { '/etc/systemd/system/pcsd.service': { type: 'character' } } as const;
     const installed = { '/usr/lib/systemd/system/pcsd.service': { text: '' } };
     const { config } = await load({ [main]: { text: valid }, ...installed, ...masked });
@@ -83,7 +83,7 @@ describe('the default services', () => {
 });
 
 describe('a file that cannot be read', () => {
-  it('is told when it is missing, with what to do', async () => {
+  it('is reported with a remedy if it is missing', async () => {
     expect(print(await load({}))).toBe(
       `${main}:1:1: unreadable-file: there is no such file
    = \`muster init\` writes one from the configuration of this node; to use another file: \`--config FILE\`
@@ -91,13 +91,13 @@ describe('a file that cannot be read', () => {
     );
   });
 
-  it('is told when it is missing by a name given by hand', async () => {
+  it('is reported if an explicit path does not exist', async () => {
     expect(print(await load({ [main]: { text: valid } }, '/root/x.yaml'))).toContain(
       '/root/x.yaml:1:1: unreadable-file: there is no such file',
     );
   });
 
-  it('does not pass over the fragments when only fragments are there', async () => {
+  it('is reported even if fragments exist', async () => {
     expect(codes(await load({ [`${fragments}/a.yaml`]: { text: 'deadline: 1min\n' } }))).toEqual(['unreadable-file']);
   });
 
@@ -106,18 +106,18 @@ describe('a file that cannot be read', () => {
     ['a device', { type: 'character' }, 'this is a character device, not a file'],
     ['a fifo, without waiting for a writer', { type: 'fifo' }, 'this is a fifo, not a file'],
     ['forbidden', { error: 'EACCES: permission denied' }, 'the file cannot be read: EACCES: permission denied'],
-  ])('is told when it is %s', async (_title, entry, message) => {
+  ])('is reported if it is %s', async (_title, entry, message) => {
     expect((await load({ [main]: entry })).diagnostics).toMatchObject([
       { code: 'unreadable-file', message, file: main },
     ]);
   });
 
-  it('is told when the fragment folder cannot be listed', async () => {
+  it('is reported if the fragment folder cannot be listed', async () => {
     const loaded = await load({ [main]: { text: valid }, [fragments]: { type: 'directory', error: 'EIO: i/o error' } });
     expect(loaded.diagnostics).toMatchObject([{ file: fragments, code: 'unreadable-file' }]);
   });
 
-  it('is told together with the problems of the others', async () => {
+  it('is reported together with the problems of the other files', async () => {
     const loaded = await load({
       [main]: { text: 'version: 1\nfoo: 1\n' },
       [`${fragments}/a.yaml`]: { type: 'directory' },
@@ -130,12 +130,12 @@ describe('a file that cannot be read', () => {
     ]);
   });
 
-  it('is told when it is too large, and not cut off instead', async () => {
+  it('is reported as too large instead of being truncated', async () => {
     expect(codes(await load({ [main]: { text: `${valid}# ${'é'.repeat(600_000)}` } }))).toEqual(['too-large']);
   });
 });
 
-describe('as root, who must not obey what others can write', () => {
+describe('loading as root', () => {
   it.each<[string, Record<string, MemoryEntry>, string]>([
     ['the file is writable by its group', { [main]: { text: valid, mode: 0o664 } }, `chmod go-w ${main}`],
     ['the file is writable by everybody', { [main]: { text: valid, mode: 0o666 } }, `chmod go-w ${main}`],
@@ -197,7 +197,7 @@ describe('as root, who must not obey what others can write', () => {
       },
       'chown root /tmp/x.yaml',
     ],
-  ])('refuses when %s, and says how to mend it', async (_title, files, remedy) => {
+  ])('refuses the file with a remedy if %s', async (_title, files, remedy) => {
     const loaded = await load(files);
     expect(loaded.diagnostics).toMatchObject([{ code: 'untrusted-file', hint: `to fix it: ${remedy}` }]);
   });
@@ -221,7 +221,7 @@ describe('as root, who must not obey what others can write', () => {
     expect((await load(files, '/tmp/x.yaml')).config).toBeDefined();
   });
 
-  it('ends at links that go round in a circle', async () => {
+  it('refuses a loop of symbolic links', async () => {
     const files = memoryFiles({
       [main]: { target: '/etc/muster/other.yaml' },
       '/etc/muster/other.yaml': { target: main },
@@ -233,7 +233,7 @@ describe('as root, who must not obey what others can write', () => {
     expect(diagnostics).toMatchObject([{ message: `${main} leads through too many links` }]);
   });
 
-  it('does not judge owners when it is not root', async () => {
+  it('checks no owner or mode for another user', async () => {
     const files = memoryFiles({ [main]: { text: valid, owner: 1000, mode: 0o666 } });
     expect((await loadConfig({ asRoot: false, files })).config).toBeDefined();
   });

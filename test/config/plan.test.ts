@@ -20,7 +20,7 @@ test('prerequisites come after those that they name, else in the order of the fi
   ]);
 });
 
-test('each one is late after its timeout and those of its predecessors, or at the deadline', () => {
+test('a prerequisite times out after its own timeout plus those before it, or at the deadline', () => {
   const latest = Object.fromEntries(planRun(config(chain)).prerequisites.map(({ name, latest }) => [name, latest]));
   expect(latest).toEqual({ ring0: 60_000, clock: 30_000, nas: 180_000, 'corosync-config': 300_000 });
 });
@@ -89,7 +89,7 @@ test("a service without startTimeout has the unit's own, or systemd's default wh
   ]);
 });
 
-test('the longest chain that a file can have is planned at once', () => {
+test('the longest allowed chain of prerequisites can be planned', () => {
   const singleEntry = config('prerequisites: { p0: { path: /p } }\nimplicit: false');
   const many = Array.from({ length: mostPrerequisites }, (_, i) =>
     singleEntry.prerequisites.map(first => ({ ...first, name: `p${i}`, after: i === 0 ? [] : [`p${i - 1}`] })),
@@ -113,7 +113,7 @@ services:
   - { unit: pcsd, attempts: 1, startTimeout: 5s, readyTimeout: 1min }
 `;
 
-test('what only a service behind pacemaker requires is told apart, with the deadline anew when its turn has come', () => {
+test('a prerequisite of a service after pacemaker gets a new deadline when that service is due', () => {
   const { prerequisites, services, criticalPath } = planRun(config(requiring));
   expect(prerequisites.map(({ name, requiredBy, latest }) => [name, requiredBy, latest])).toEqual([
     ['ring0', [], 60_000],

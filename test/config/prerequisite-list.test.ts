@@ -20,7 +20,7 @@ test.each([
   ['[{ not: { path: /a } }]', '{ not: { not: { path: /a } } }'],
   ['[{ mount: / }, { path: /b, after: mount }]', '{ mount: { mount: / }, path-b: { path: /b, after: [mount] } }'],
   ['[&a a, *a]', '{ a: a.service }'],
-])('%s means %s, also to an editor', (list, mapping) => {
+])('%s means %s, also in the JSON schema', (list, mapping) => {
   expect(read(mapping).diagnostics).toBeUndefined();
   expect(read(list)).toEqual(read(mapping));
   expect(editorAccepts(parse(whole(list))), JSON.stringify(editorAccepts.errors)).toBe(true);
@@ -36,7 +36,7 @@ test('a long subject gives a valid name', () => {
   expect(namesIn(`[${long}, ${long}]`)).toEqual([`path-${'a'.repeat(54)}`, `path-${'a'.repeat(54)}-2`]);
 });
 
-test('a name has nothing that reports hide', () => {
+test('a derived name contains no secret', () => {
   const items = ['command: [/opt/tool, zqx]', 'command: [/opt/tool -k /zqx]', 'command: [KEY=zqx, a]'];
   const urls = ['http: "http://nas/zqx?zqx"', 'http: "http://zqx:zqx@nas/"'];
   expect(namesIn(`[${[...items, ...urls].join(', ')}]`)).toEqual([

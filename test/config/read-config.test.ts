@@ -75,7 +75,7 @@ describe('defaults', () => {
   });
 });
 
-describe('what is written', () => {
+describe('explicit settings', () => {
   it('reads every field of a file', () => {
     const read = config(`version: 1
 deadline: 25min
@@ -193,7 +193,7 @@ stack: { requireQuorum: true }
 prerequisites: { a: { path: /a }, b: { path: /b } }
 `;
 
-  it('win by prerequisite, in the place of what they replace, and by top-level key', () => {
+  it('replace prerequisites in place, and override top-level keys', () => {
     const read = config(
       base,
       'deadline: 2min\nprerequisites: { a: { mount: /srv/a }, c: { path: /c, after: [b] } }\n',
@@ -222,7 +222,7 @@ prerequisites: { a: { path: /a }, b: { path: /b } }
     expect(config(base, '', '# nothing\n').deadline).toBe(60_000);
   });
 
-  it('are judged together, and problems are told by file and line', () => {
+  it('are validated together, and problems are sorted by file and line', () => {
     const { diagnostics } = readConfig([
       { file: main, text: 'version: 1\nprerequisites:\n  a: { path: /a, after: [b] }\nfoo: 1\n' },
       { file: fragmentPath(1), text: 'prerequisites:\n  b: { path: /b, after: [a] }\n  c: { path: /c, after: [d] }\n' },

@@ -8,7 +8,7 @@ const text =
 const read = (saved: string) => readConfig([{ file: 'muster.yaml', text: saved }]);
 const wanted = read(text).config;
 
-describe('is read as it was meant', () => {
+describe('a file in an unusual encoding is decoded', () => {
   const utf16 = Buffer.from(text, 'utf16le');
   it.each<[string, Buffer]>([
     ['UTF-8', Buffer.from(text)],
@@ -27,7 +27,7 @@ describe('is read as it was meant', () => {
   });
 });
 
-describe('is refused with one message that names the cause', () => {
+describe('a badly saved file is refused with one message that names the cause', () => {
   it.each<[string, string, RegExp]>([
     ['old Mac line ends', text.replaceAll('\n', '\r'), /^1:11 not-text: .* as on an old Mac$/],
     ['a Markdown fence', `\`\`\`yaml\n${text}\`\`\`\n`, /^1:1 yaml-syntax: .* Markdown/],
@@ -42,17 +42,17 @@ describe('is refused with one message that names the cause', () => {
   });
 });
 
-describe('in Latin-1', () => {
+describe('a file in Latin-1', () => {
   const saved = (old: string) => read(decodeText(Buffer.from(old, 'latin1')));
 
-  it('is read, with a word on the comment', () => {
+  it('is accepted, and the line of its comment is recorded', () => {
     const { config } = saved(text);
     expect(config?.prerequisites).toEqual(wanted?.prerequisites);
     expect(config?.foreignComments).toEqual([{ file: 'muster.yaml', line: 2 }]);
     expect(wanted?.foreignComments).toBeUndefined();
   });
 
-  it('is read with more such comments than odd characters may stand in a text', () => {
+  it('is accepted however many comments are in Latin-1', () => {
     expect(saved(text.replace('für', 'ü'.repeat(50))).config).toBeDefined();
   });
 

@@ -22,7 +22,7 @@ const kinds: KindTable = {
   bus: { key: 'bus', polled: false, schema: z.strictObject({ bus: z.string() }) },
 };
 
-describe('a kind brings its schema, and the file gets good messages without the kind writing any', () => {
+describe('error messages are derived from the schema of a kind', () => {
   it.each<[string, string, string, string | undefined]>([
     ['an unknown key', '{ dial: a, cont: 1 }', 'unknown key `cont`', 'did you mean `count`?'],
     ['a common key misspelt', '{ dial: a, stabel: 1s }', 'unknown key `stabel`', 'did you mean `stable`?'],
@@ -60,14 +60,14 @@ describe('a kind brings its schema, and the file gets good messages without the 
     expect(diagnostics?.[0]?.hint).toBe(hint);
   });
 
-  it('takes the settings as the schema makes them, with the polling of the mapping', () => {
+  it('returns the parsed settings and the polling options', () => {
     const { config } = read('version: 1\nprerequisites: { p: { dial: a, count: 2, every: 5s } }\n');
     expect(config?.prerequisites).toMatchObject([
       { spec: { kind: 'dial', settings: { host: 'a' } }, polling: { every: 5000 } },
     ]);
   });
 
-  it('adds no implicit prerequisite of a kind that there is not', () => {
+  it('adds no implicit prerequisite if its kind is not in the table', () => {
     expect(read('version: 1\n').config?.prerequisites).toEqual([]);
   });
 });

@@ -84,7 +84,7 @@ describe('a hostile file is refused without harm', () => {
     expect(Object.hasOwn(Object.prototype, 'polluted')).toBe(false);
   });
 
-  it('prints nothing that a terminal would obey', () => {
+  it('prints no terminal control characters', () => {
     const text = 'version: 1\n"\\e]0;owned\\a\\x9b31m": 1\n"\\u202egnp": { "\\r\\n::error": 1 }\ndeadline: "\\e[2J"\n';
     const { diagnostics } = readConfig([{ file: 'a\u001b[31m.yaml', text }]);
     const printed = printDiagnostics(diagnostics ?? [], [{ file: 'a\u001b[31m.yaml', text }]);

@@ -62,7 +62,7 @@ describe('the rows', () => {
     expect(listBars(events, name)).toEqual(bars);
   });
 
-  it('stand in the order in which they were met, what never was comes last', () => {
+  it('are sorted by the time at which they were met, with unmet ones last', () => {
     expect(timeline(runs.lateBoot()).prerequisites.lanes.map(({ name, tone }) => `${name} ${tone}`)).toEqual([
       'ring0 good',
       'clock doubtful',
@@ -71,7 +71,7 @@ describe('the rows', () => {
     ]);
   });
 
-  it('say of one whose turn came later when it was met, from the beginning of the run, and how long it was waited for', () => {
+  it('show both the time met and the time waited if the first check came later', () => {
     const notes = timeline(slowSan()).prerequisites.lanes.map(({ name, note }) => `${name}: ${note}`);
     expect(notes).toEqual([
       'corosync-config: met after 2.1s',
@@ -82,7 +82,7 @@ describe('the rows', () => {
     ]);
   });
 
-  it('tell what nobody looked at from what was not met', () => {
+  it('distinguish unchecked from unmet prerequisites', () => {
     const rows = (events: RunEvent[]) => {
       const { lanes, caption } = timeline(events).prerequisites;
       return [...lanes.map(({ name, note, tone }) => `${name}: ${note}, ${tone}`), caption];
@@ -92,7 +92,7 @@ describe('the rows', () => {
     expect(rows(neverReached(300)).slice(-2)).toEqual([ring, '300 more, none of them looked at']);
   });
 
-  it('call a service that worked and was taken back with the others stopped, not failed', () => {
+  it('show a rolled back service as stopped, not failed', () => {
     const run = stream([runs.ring]).emit(gate).start(corosync, 320).ready(corosync, '').start(pacemaker, 31);
     const { services } = timeline(
       run
@@ -118,7 +118,7 @@ describe('the rows', () => {
     ).toEqual(['ring0 1-2100', 'san 2100-5200']);
   });
 
-  it('of hundreds are those that the run waited for, that were lost or that took long; the others have one line', () => {
+  it('keep the critical, lost and slow ones of hundreds of prerequisites, and sum up the rest', () => {
     const { lanes, hidden, caption } = timeline(crowd(300)).prerequisites;
     expect(lanes.length).toBeLessThanOrEqual(24);
     expect(lanes.map(({ name }) => name)).toEqual(
@@ -127,26 +127,26 @@ describe('the rows', () => {
     expect([lanes.length + hidden.length, caption]).toEqual([301, '288 more, all met within 339ms']);
   });
 
-  it('of hundreds that look the same and never were met are a few; the others have one line', () => {
+  it('keep three of hundreds of identical unmet prerequisites, and sum up the rest', () => {
     const { lanes, hidden, caption } = timeline(unmetCrowd(300)).prerequisites;
     expect(lanes.map(({ name }) => name)).toEqual(['lun-0', 'lun-1', 'lun-2']);
     expect([lanes.length + hidden.length, caption]).toEqual([301, '298 more: 1 met within 30ms, 297 not met']);
   });
 
-  it('tell a wait that came to nothing from one that ended', () => {
+  it('distinguish a wait that timed out from one that succeeded', () => {
     expect(listBars(longWait(), 'clock')).toEqual(['late 2-60000']);
     expect(listBars(longWait(), 'data')?.[0]).toBe('wait 2-842000');
     expect(timeline(runs.lateBoot()).chain.filter(({ failed }) => failed)).toMatchObject([{ name: 'san' }]);
   });
 
-  it('of one that was lost hundreds of times have no more bars than can be drawn', () => {
+  it('merge the bars of a prerequisite that was lost hundreds of times', () => {
     const ring = timeline(crowd(300)).prerequisites.lanes.find(({ name }) => name === 'ring0');
     expect(ring?.bars.length).toBeLessThanOrEqual(2 * mostBars + 1);
     expect(ring?.note).toBe('met after 41s, lost 400 times');
   });
 });
 
-test('what took most of the run is told in a sentence', () => {
+test('the heading names the longest wait', () => {
   expect(timeline(slowSan()).heading.lines).toContainEqual([
     'Longest',
     'san, 2min 29s, 77 % of the time: 10.9.0.1:3260: no answer within 2s',
@@ -176,7 +176,7 @@ describe('the axis', () => {
     expect(axis.ticks.map(({ label }) => label).join(', ')).toBe('0, 14min, +5s, +10s, +15s, +20s');
   });
 
-  it('leaves out several waits of one run, and keeps the order of all times', () => {
+  it('compresses several waits, and keeps the order of all times', () => {
     const hour = 3_600_000;
     const changes = [2000, hour, hour + 4000, 2 * hour, 2 * hour + 9000];
     const axis = axisOf(2 * hour + 20_000, changes);
@@ -186,7 +186,7 @@ describe('the axis', () => {
     expect([places[0], places.at(-1)]).toEqual([0, 1]);
   });
 
-  it('draws no wait short for which a run came to nothing, and none after which nothing was started', () => {
+  it('compresses neither the wait that ended a run nor one after the last start', () => {
     expect(timeline(neverReached()).axis.breaks).toEqual([]);
     const { breaks } = timeline(longWait()).axis;
     expect(breaks.at(-1)?.to).toBe(842_000);
@@ -222,7 +222,7 @@ describe('the axis', () => {
 describe.each(Object.entries(pictured))('the pictures of a run: %s', (_, events) => {
   const report = reportOf(events, 2900);
 
-  it('are whole', () => {
+  it('are complete documents', () => {
     expect(renderSvg(report)).toMatch(/^<svg [^]*<\/svg>\n$/);
     expect(renderHtml(report)).toMatch(/^<!doctype html>[^]*<\/html>\n$/);
   });
@@ -237,7 +237,7 @@ describe.each(Object.entries(pictured))('the pictures of a run: %s', (_, events)
     }
   });
 
-  it('have neither a control character nor half of one', () => {
+  it('have no control character and no lone surrogate', () => {
     expect(renderHtml(report) + renderSvg(report)).not.toMatch(
       /[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u202a-\u202e\ufffe\uffff]|\p{Cs}/u,
     );
@@ -249,14 +249,14 @@ describe.each(Object.entries(pictured))('the pictures of a run: %s', (_, events)
   });
 });
 
-test('the headline of an SVG is told to its end', () => {
+test('a long headline is not truncated', () => {
   const host = 'a-node-with-a-long-name.in-the-second-hall.cluster.example.com';
   const svg = renderSvg({ ...reportOf(degraded()), host });
   const headline = [...svg.matchAll(/<text class="strong"[^>]*>([^<]*)/g)].map(([, caption]) => caption).join(' ');
   expect(headline).toContain(`after 52s on ${host}: every service works; missing: clock (optional)`);
 });
 
-test('of a row too long for an SVG whole parts are left out, none is cut', () => {
+test('a note that is too long loses whole parts instead of being truncated', () => {
   const run = stream([{ ...runs.ring, after: ['clock'], required: false }, runs.clock]);
   const svg = renderSvg(
     reportOf(
@@ -272,11 +272,11 @@ test('of a row too long for an SVG whole parts are left out, none is cut', () =>
   expect(svg).toContain('>met after 2min 12s, optional<');
 });
 
-test('a mark at the end of an SVG stands at its time, not before what allowed it', () => {
+test('a marker at the right edge stays at its exact time', () => {
   expect(renderSvg(reportOf(neverReached()))).toMatch(/class="mark good" transform="translate\(980 /);
 });
 
-test('of the node nothing becomes markup', () => {
+test('text from the node is escaped', () => {
   expect(String(markup`<b>${'<i>&"\'\u0007'}</b>${[markup`<br>`]}`)).toBe('<b>&lt;i&gt;&amp;&quot;&#39;\\x07</b><br>');
   expect(escape('a\ud800\uffffb')).toBe('a\ufffd\ufffdb');
   expect(renderSvg(reportOf(hostile()))).not.toContain('<script');
@@ -298,7 +298,7 @@ describe.each([
   });
 });
 
-test('the pictures of the documentation are as they would be drawn', () => {
+test('the pictures in the manual are up to date', () => {
   const output = execFileSync(process.execPath, [`${import.meta.dirname}/../../scripts/pictures.ts`, '--check'], {
     encoding: 'utf8',
   });

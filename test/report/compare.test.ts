@@ -38,7 +38,7 @@ describe('one run against another', () => {
     }
   });
 
-  test('knows from the other boots what comes and goes, and does not call that a change', () => {
+  test('ignores a difference within the normal variation of other boots', () => {
     const other = [3000, 9000, 3100, 8800, 3000, 9100].map(san => boot({ san }));
     const [run, before, ...rest] = kept(boot({ san: 9000 }), boot({ san: 3000 }), ...other) as [KeptRun, KeptRun];
     expect(changeOf(compare(run, [before]), 'wait', 'san')).toBe('slower');
@@ -53,7 +53,7 @@ describe('one run against another', () => {
     expect(changeOf(compare(run, [before], { spreadFrom: rest }), 'wait', 'san')).toBe('faster');
   });
 
-  test('judges no time that one of the two does not have', () => {
+  test('does not compare a duration that only one run has', () => {
     const comparison = held(reportOf(runs.lateBoot()), good);
     expect(changeOf(comparison, 'ready', '')).toBeNull();
     expect(changeOf(comparison, 'gate', '')).toBeNull();
@@ -72,7 +72,7 @@ describe('one run against many', () => {
     expect(comparison.outcomes).toEqual({ ready: 7 });
   });
 
-  test('is as usual within it, and no slowdown is made of noise', () => {
+  test('is unchanged within their spread', () => {
     for (const san of [2900, 3100, 3300, 3900]) {
       const comparison = held(boot({ san }), ...noise);
       expect(comparison.measures.map(({ change }) => change)).not.toContain('slower');
@@ -80,13 +80,13 @@ describe('one run against many', () => {
     }
   });
 
-  test('is not moved by the odd one out', () => {
+  test('ignores a single outlier among them', () => {
     const [first, ...rest] = noise;
     const comparison = held(boot({ san: 12_000 }), first, ...rest, boot({ san: 600_000 }));
     expect(changeOf(comparison, 'wait', 'san')).toBe('slower');
   });
 
-  test('of too few is compared by the thresholds alone, and called nothing', () => {
+  test('uses only the thresholds and claims no outlier if there are too few runs', () => {
     const comparison = held(boot({ san: 12_000 }), boot(), boot(), boot());
     expect(changeOf(comparison, 'wait', 'san')).toBe('slower');
     expect(comparison.outlier).toBeNull();
@@ -103,7 +103,7 @@ describe('one run against many', () => {
   });
 });
 
-test('a boot is known by its last run at boot that started something', () => {
+test('a boot is represented by its last run at boot that started a service', () => {
   const late = inBoot(60, reportOf(runs.lateBoot()));
   const [whole] = numberBoots(
     [record(60, late, inBoot(60), inBoot(60, reportOf(runs.allUpAlready())), { ...late, trigger: 'manual' })],
@@ -115,8 +115,8 @@ test('a boot is known by its last run at boot that started something', () => {
   expect(standsFor(whole, 'rehearsal').number).toBe(4);
 });
 
-describe('the comparison in words', () => {
-  test('against one boot', () => {
+describe('the rendered comparison', () => {
+  test('shows the changes against one boot', () => {
     const text = renderComparison(held(boot({ san: 12_000, joined: 500 }), boot()), style);
     expect(text).toBe(
       [
@@ -137,7 +137,7 @@ describe('the comparison in words', () => {
     );
   });
 
-  test('against many', () => {
+  test('shows the usual range against many boots', () => {
     const others = [3000, 3200, 2900, 3100, 3300].map(san => boot({ san })) as [Report, ...Report[]];
     const text = renderComparison(held(boot({ san: 12_000 }), ...others), style);
     expect(text).toContain('  against: 5 boots, -5 to -1: 5 ready\n');
@@ -148,7 +148,7 @@ describe('the comparison in words', () => {
     expect(text).toContain('  san                wait          3.1s        3s      3.2s       12s\n');
   });
 
-  test('of a run that never got so far', () => {
+  test('shows a run that never became ready', () => {
     const text = renderComparison(held(reportOf(runs.lateBoot()), good), style);
     expect(text).toMatch(/^LATE on alpha: /);
     expect(text).toContain('  ready:   never, before after 8.2s\n');
@@ -164,7 +164,7 @@ describe('the comparison in words', () => {
     expect(text.split('As usual')[1]?.trim().split('\n')).toHaveLength(12);
   });
 
-  test('fits 80 columns whatever the names and times are, and cannot steer the terminal', () => {
+  test('fits 80 columns whatever the names and times are, and escapes control characters', () => {
     const name = `\u001b[31m${'a-very-long-name'.repeat(4)}`;
     const long = (factor: number) => {
       const report = boot({ san: 750_000 * factor, joined: 7_500_000 * factor });
@@ -186,7 +186,7 @@ describe('the comparison in words', () => {
     }
   });
 
-  test('is a document for programs, too', () => {
+  test('is available as JSON', () => {
     const others = [3000, 3200, 2900, 3100, 3300].map(san => boot({ san })) as [Report, ...Report[]];
     expect(comparisonDocument(held(boot({ san: 12_000 }), ...others))).toMatchObject({
       schema: 'muster.comparison/1',

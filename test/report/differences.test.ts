@@ -9,10 +9,10 @@ const good = reportOf(runs.goodBoot());
 const changed = ({ differences }: Comparison) =>
   differences.map(({ change, what, name, detail }) => `${change} ${what} ${name}: ${detail}`);
 
-describe('what is no longer the same', () => {
-  test('is nothing between two runs alike', () => expect(changed(held(boot({ san: 9000 }), boot()))).toEqual([]));
+describe('the differences between two runs', () => {
+  test('are empty for equal runs', () => expect(changed(held(boot({ san: 9000 }), boot()))).toEqual([]));
 
-  test('is how it ended, what was met, and what is in one file alone', () => {
+  test('include the outcome, the states, and added or removed prerequisites', () => {
     expect(changed(held(reportOf(runs.lateBoot()), good))).toEqual([
       'changed run outcome: late, before ready',
       'changed prerequisite data: unmet, before met',
@@ -24,7 +24,7 @@ describe('what is no longer the same', () => {
     ]);
   });
 
-  test('is what a prerequisite of the same name stands for, whether it is required, and that it was lost', () => {
+  test('include the condition, `required` and the losses of a prerequisite', () => {
     const [first, ...rest] = good.prerequisites as [Report['prerequisites'][number]];
     const other = { ...first, text: 'mount /srv/other', required: false, lost: 2 };
     expect(changed(held({ ...good, prerequisites: [other, ...rest] }, good))).toEqual([
@@ -34,7 +34,7 @@ describe('what is no longer the same', () => {
     ]);
   });
 
-  test('is the number of attempts, what was found running, and how muster was started', () => {
+  test('include the attempts, the services found running, and the trigger', () => {
     expect(changed(held(reportOf(runs.retriedBoot()), good))).toEqual([
       'changed service corosync.service: 3 attempts, before 1',
     ]);
@@ -46,7 +46,7 @@ describe('what is no longer the same', () => {
     );
   });
 
-  test('is a finding, a version and a host', () => {
+  test('include findings, version and host', () => {
     const other = { ...good, version: '0.2.0', host: 'beta', findings: [runs.stopOrder] };
     expect(changed(held(other, good))).toEqual([
       'changed run version: 0.2.0, before 0.1.0',

@@ -120,7 +120,7 @@ describe('the history', () => {
     expect([...files.keys()]).toEqual(['notes.tmp', `${bootId(1)}.json`]);
   });
 
-  it('keeps the boot of today when its file claims to be the oldest', async () => {
+  it('keeps the current boot even if its file has the oldest timestamp', async () => {
     const { history, files } = setUp();
     for (let boot = 1; boot <= 50; boot++) await addRun(history, report(boot));
     const write = history.files.write.bind(history.files);
@@ -183,7 +183,7 @@ describe('the history', () => {
     expect((await readLastRun(history))?.reason).toBe('now');
   });
 
-  it('makes no file name of what is not a boot id', async () => {
+  it('refuses an invalid boot id as a file name', async () => {
     const { history, files, notices } = setUp();
     expect(await addRun(history, { ...report(1), bootId: '../../etc/passwd' })).toBe(false);
     expect([files.size, notices[0]]).toEqual([

@@ -57,7 +57,7 @@ describe('the JUnit file', () => {
     expect(failure?.text).toContain('\n    nc -vz 10.9.0.1 3260\nmuster tries again by itself');
   });
 
-  test('does not fail for what nobody looked at', () => {
+  test('does not fail for an unchecked prerequisite', () => {
     expect(cases(reportOf(runs.heldBoot()), 'prerequisites')).toEqual({ ring0: 'skipped unmet' });
     expect(cases(reportOf(neverReached()), 'prerequisites')).toEqual({
       ring0: 'failure late',
@@ -66,7 +66,7 @@ describe('the JUnit file', () => {
     });
   });
 
-  test('does not fail for what is optional: that is skipped, and so is a service without which the run ended well', () => {
+  test('marks optional prerequisites and services as skipped', () => {
     expect(cases(reportOf(runs.lateBoot()), 'prerequisites')).toMatchObject({ clock: 'skipped late' });
     const good = reportOf(runs.goodBoot());
     const services = good.services.map((service, index) =>

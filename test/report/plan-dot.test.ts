@@ -40,7 +40,7 @@ services: [corosync, pacemaker, { unit: pcsd, requires: [shared] }]
     `);
 });
 
-test('what means something to Graphviz is told as it is', () => {
+test('the special characters of Graphviz are escaped', () => {
   const text = String.raw`
 implicit: false
 prerequisites:
@@ -50,7 +50,7 @@ prerequisites:
   expect(dot).toContain(String.raw`label="data\npath /srv/\"a\\nb\" &amp; <c>; }\nno limit at boot"`);
 });
 
-test('two disks are told from each other by the end of their names', () => {
+test('long disk names keep their distinguishing end', () => {
   const disk = '/dev/disk/by-id/dm-uuid-mpath-3624a93704ee7cbd6b1d94f05000110';
   const text = `
 implicit: false

@@ -53,7 +53,7 @@ test('the tree shows the order, the deadlines and what was found', () => {
   `);
 });
 
-test('a chain as long as a file can have is shown, and from a depth on beneath each other', () => {
+test('the longest allowed chain is shown with a limited indent', () => {
   const singleEntry = config('prerequisites: { p0: { path: /p } }\nimplicit: false');
   const chain = Array.from({ length: mostPrerequisites }, (_, i) =>
     singleEntry.prerequisites.map(first => ({ ...first, name: `p${i}`, after: i === 0 ? [] : [`p${i - 1}`] })),
@@ -151,7 +151,7 @@ test('as JSON, times are in milliseconds and absent ones are null', () => {
   );
 });
 
-test('what a service waits for by itself stands with the service, not with what is waited for before corosync', () => {
+test('the own prerequisites of a service are listed with that service', () => {
   const text = `
 implicit: false
 prerequisites:

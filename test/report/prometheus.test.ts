@@ -28,7 +28,7 @@ describe('the metrics', () => {
     for (const { help } of metrics.values()) expect(help).toMatch(/^[A-Z].*\.$/);
   });
 
-  test('have one outcome of all there are', () => {
+  test('set exactly one outcome to 1', () => {
     const outcomes = metricsOf(reportOf(runs.lateBoot())).get('muster_run_outcome')?.samples ?? [];
     expect(outcomes.map(({ labels, value }) => `${labels['outcome']} ${value}`)).toEqual([
       'ready 0',
@@ -53,7 +53,7 @@ describe('the metrics', () => {
     expect(valueOf(good, 'service_verify_seconds', { unit: 'pacemaker.service' })).toBe(2.598);
   });
 
-  test('tell what is not met, and what took several attempts', () => {
+  test('report what is not met, and what took several attempts', () => {
     const late = reportOf(runs.lateBoot());
     expect(valueOf(late, 'prerequisite_met', { name: 'clock', required: 'false' })).toBe(0);
     expect(valueOf(late, 'prerequisite_met', { name: 'ring0' })).toBe(1);
@@ -76,7 +76,7 @@ describe('the metrics', () => {
     expect(metricsOf({ ...good, startedAt: 'then' }).has('muster_run_start_time_seconds')).toBe(false);
   });
 
-  test('have no label whose values grow in number: what changes from run to run is in none', () => {
+  test('have no label whose value changes from run to run', () => {
     const labels = (report: Report) => renderPrometheus(report).replace(/ [\d.e-]+$/gm, '');
     const other = {
       ...good,

@@ -56,7 +56,7 @@ describe('the list of runs', () => {
       bootId(20),
     ).flatMap(boot => runsOf(boot));
 
-  test('says of each when, how, how it ended, when the node was ready and what it waited for', () => {
+  test('shows the start, trigger, outcome, time until ready and longest wait of each run', () => {
     const list = kept(
       inBoot(20),
       inBoot(19, reportOf(runs.lateBoot())),
@@ -75,7 +75,7 @@ describe('the list of runs', () => {
     );
   });
 
-  test('fits 80 columns with the longest of everything, and cannot steer the terminal', () => {
+  test('fits 80 columns with the longest of everything, and escapes control characters', () => {
     const report = reportOf(runs.lateBoot());
     const name = '\u001b[31m'.repeat(30);
     const prerequisites = report.prerequisites.map(row => ({ ...row, name, waitedMs: 7_500_000 }));
@@ -113,7 +113,7 @@ describe('the list of runs', () => {
     expect(text.split('\n')[0]).toMatch(/ Started {11}By /);
   });
 
-  test('is a document for programs, too', () => {
+  test('is available as JSON', () => {
     expect(runsDocument(kept(inBoot(20), inBoot(19, reportOf(runs.heldBoot()))))).toMatchObject({
       schema: 'muster.runs/1',
       runs: [

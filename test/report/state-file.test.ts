@@ -44,7 +44,7 @@ describe('the state file', () => {
     expect(clock.pending()).toBe(0);
   });
 
-  it('is written at most every quarter of a second while events rain, and not at all while nothing happens', async () => {
+  it('is written at most four times a second during a burst of events, and never while idle', async () => {
     const { clock, file, written } = setUp();
     const [start] = runs.goodBoot() as [RunEvent];
     file.sink(start);
@@ -61,7 +61,7 @@ describe('the state file', () => {
     await file.close();
   });
 
-  it('holds the last state after each rain, whatever came during a write', async () => {
+  it('has the latest state after each burst, including events that came during a write', async () => {
     const waiting: (() => void)[] = [];
     const { clock, file, written, play } = setUp(() => new Promise<void>(resolve => waiting.push(resolve)));
     const events = runs.goodBoot();
@@ -77,7 +77,7 @@ describe('the state file', () => {
     expect(parseState(written[1]?.text ?? '')?.report.outcome).toBe('ready');
   });
 
-  it('tells once that it cannot be written, and does not fail the run', async () => {
+  it('reports once that it cannot be written, and does not fail the run', async () => {
     const { file, notices, play } = setUp(() => Promise.reject(new Error('EROFS: read-only file system')));
     await play(runs.goodBoot());
     await file.close();
@@ -93,7 +93,7 @@ describe('the state file', () => {
     '[]',
     '{"schema":"muster.state/2"}',
     '{"schema":"muster.state/1","pid":1,"writtenAtMs":"x"}',
-  ])('is not taken for one when it is %j', text => {
+  ])('is rejected if its text is %j', text => {
     expect(parseState(text)).toBeUndefined();
   });
 });

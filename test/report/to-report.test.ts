@@ -24,7 +24,7 @@ const streams = {
 };
 
 describe('the report', () => {
-  it('tells waits, times and attempts in milliseconds since the start', () => {
+  it('reports waits, times and attempts in milliseconds since the start', () => {
     const { prerequisites, services, gateMs, durationMs, outcome, exitCode } = reportOf(runs.retriedBoot());
     expect({ gateMs, durationMs, outcome, exitCode }).toEqual({
       gateMs: 5200,
@@ -60,7 +60,7 @@ describe('the report', () => {
     ]);
   });
 
-  it('says of a prerequisite whose turn never came what it comes after', () => {
+  it('names the `after` list of a prerequisite that was never checked', () => {
     const chain = [prerequisite('a', 'unit', 'unit a'), prerequisite('b', 'unit', 'unit b', { after: ['a'] })];
     const report = reportOf(stream(chain).emit({ type: 'prerequisite-watched', name: 'a' }).events);
     expect(report.prerequisites.map(({ detail, watchedMs }) => [detail, watchedMs])).toEqual([
@@ -169,7 +169,7 @@ describe('docs/report.md', () => {
   });
 });
 
-describe('the one line on what is waited for', () => {
+describe('the description of the current activity', () => {
   const at = (events: (typeof streams)['good'], time: number, now?: number) =>
     describeNow(fold(events.filter(event => event.at <= time)), now);
 
@@ -182,7 +182,7 @@ describe('the one line on what is waited for', () => {
     expect(at(runs.lateBoot(), time)).toBe(line);
   });
 
-  it('tells how long, when it is asked at a moment', () => {
+  it('includes durations if it gets the current time', () => {
     expect(at(runs.lateBoot(), 60_000, 60_000)).toBe(
       'waiting for data and 1 more, 1min, no limit at boot: /srv/data: not mounted',
     );

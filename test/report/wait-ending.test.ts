@@ -91,7 +91,7 @@ test('a muster up that only takes the wait over has not ended it', async () => {
   expect(await said(boot, 'report')).toContain('until: san was met, and muster continued by itself');
 });
 
-test('a prerequisite that came in the first attempt keeps the length of its wait', async () => {
+test('a prerequisite that was met in the first invocation keeps the length of its wait', async () => {
   const boot = stuckBoot('', '  data: { path: /srv/data }\n');
   await actInWait(boot, ({ world }) => world.host.files.put('/srv/data'));
   await actInWait(boot, openSan);

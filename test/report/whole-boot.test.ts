@@ -92,7 +92,7 @@ describe('a prerequisite that is met after three hours', () => {
     expect(out).toContain('3h 1min: 10.9.0.1:3260');
   });
 
-  test('a later run hands the boot on, and is no part of it', async () => {
+  test('a later run keeps the boot summary unchanged', async () => {
     const boot = await repaired();
     await boot.world.host.clock.advance(5 * hour);
     expect((await boot.byHand('up')).out).not.toContain('3h');
@@ -231,7 +231,7 @@ describe('what ended the wait', () => {
   });
 });
 
-test('a killed attempt loses no time', async () => {
+test('the time of a killed invocation still counts', async () => {
   const boot = await stuckFor(3 * hour);
   const killed = await boot.begin('up');
   await boot.world.host.clock.advance(5000);
@@ -243,7 +243,7 @@ test('a killed attempt loses no time', async () => {
   expect(flat((await boot.run('report')).out)).toMatch(/^READY after 3h 50min .* waited: 3h 50min for san: /);
 });
 
-test('a start after the cluster has run is no part of a boot that never ended', async () => {
+test('a start after the cluster has run does not continue the boot', async () => {
   const boot = await stuckFor(60_000);
   await boot.byHand('up');
   const { clock } = boot.world.host;

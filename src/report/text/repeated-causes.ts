@@ -1,6 +1,6 @@
 /** Prints a long cause in full only once, because several parts of a report quote the same one. */
 import type { ShownReport } from '../whole-boot.ts';
-import { Page, type Style } from './layout.ts';
+import { Page, type Paint, type Style } from './layout.ts';
 
 /** A cause of up to this many characters is easier to read again than to look up. */
 const maxRepeatedLength = 120;
@@ -39,7 +39,7 @@ export class PageWithoutRepeats extends Page {
     this.#shorten = createShortener(report);
   }
 
-  override say(...[label, text, word, highlight]: Parameters<Page['say']>): void {
+  override say(label: string, text: string, word?: string, highlight?: Paint): void {
     super.say(label, this.#shorten(text), word, highlight);
   }
 }

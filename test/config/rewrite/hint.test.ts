@@ -211,7 +211,7 @@ describe.each<[string, (line: string) => string]>([
     ['on_failure: { exec: /usr/local/sbin/page-me.sh }', 'has no hooks'],
     ['notify: root@example.com', 'has no hooks'],
     ['log: /var/log/cluster-start.log', 'journalctl'],
-  ])('%s is told where that belongs', (line, words) => {
+  ])('the hint for %s says where it belongs', (line, words) => {
     expect(read(place(line)).diagnostics?.[0]?.hint).toContain(words);
   });
 });
@@ -238,7 +238,7 @@ test.each([
   ['zqx: { mount: /zqx, timeout: zqx }', 'write a value such as `30s`'],
   ['zqx: { mount: /zqx, required: zqx }', 'it must be `true` or `false`'],
   ['- zqx\nzqx: { mount: /zqx }', 'put `- ` before it'],
-])('a private file with %j gets a hint in the words of muster', (typed, hint) => {
+])('a private file with %j gets a hint that quotes nothing', (typed, hint) => {
   const { diagnostics } = read(under(typed), true);
   expect(diagnostics).toMatchObject([{ hint }]);
   expect(JSON.stringify(diagnostics)).not.toContain('zqx');
@@ -251,7 +251,7 @@ test.each([
   'a:\n  shell: tool --password "hunter2" | grep ok',
   'a: a.service\n- https://user:hunter2@nas/health',
   'a: { http: "http://nas/", heders: { Key: hunter2 }, retries: 3 }',
-])('no hint makes a password unrecognisable: %j', typed => {
+])('no hint rewrites a password so that it escapes redaction: %j', typed => {
   const { diagnostics = [] } = read(under(typed));
   expect(diagnostics).not.toEqual([]);
   expect(diagnostics.map(({ hint }) => hint).join()).not.toContain('hunter2');

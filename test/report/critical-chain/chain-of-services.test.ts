@@ -12,7 +12,7 @@ const a = prerequisite('a', 'tcp', 'tcp a:1');
 const end = { type: 'run-ended', outcome: 'ready', exitCode: 0, reason: '', advice: '' } as const;
 
 describe('services in the critical chain', () => {
-  it('one that waits for what it requires has that in the chain, from its turn on', () => {
+  it('the wait for `requires` counts from the turn of its service', () => {
     const share = prerequisite('share', 'path', 'path /share', { requiredBy: [pcsd] });
     const run = stream([a, share])
       .emit(...watched('a', 'share'))
@@ -42,7 +42,7 @@ describe('services in the critical chain', () => {
     ]);
   });
 
-  it('corosync that is not tried again before what was lost is back has that in the chain, by name', () => {
+  it('a lost prerequisite that delays the next attempt of corosync is named', () => {
     const run = stream([a])
       .emit(...watched('a'))
       .meet('a', 'open')
@@ -70,7 +70,7 @@ describe('services in the critical chain', () => {
     ]);
   });
 
-  it('a start job that is held up in the queue is told from the start', () => {
+  it('the time in the job queue is separate from the start', () => {
     const run = stream([])
       .emit({ type: 'service-requested', unit: corosync, attempt: 1 })
       .emit({
@@ -114,7 +114,7 @@ describe('services in the critical chain', () => {
   });
 });
 
-it('another attempt that waits for what was lost is late for that, and claims no quorum', async () => {
+it('a retry that times out on a lost prerequisite names it, and reports no quorum', async () => {
   const events: RunEvent[] = [];
   await play({
     title: '',
@@ -169,7 +169,7 @@ describe('a service that is no longer ready', () => {
     expect(chainOf(reportOf(inProgress, 20_000)).at(-1)).toBe('2000 start pcsd.service, 18s: starting');
   });
 
-  it('is waited for when all others are proved, and works from then on', () => {
+  it('delays the run once all other services are ready', () => {
     const run = fallen()
       .emit({ ...wentDown, reason: 'node n1 is pending' })
       .at(36_000)
@@ -182,7 +182,7 @@ describe('a service that is no longer ready', () => {
     ]);
   });
 
-  it('ends the time for which all had to stay ready', () => {
+  it('ends the settle time', () => {
     const run = begun().emit({ type: 'stack-settling', duration: 10_000 }).at(5000).emit(wentDown, failed);
     expect(chainOf(reportOf(run.at(5100).emit({ ...end, outcome: 'failed' }).events)).slice(-2)).toEqual([
       '2000 settle 3s: all services are ready and must stay so (settle)',

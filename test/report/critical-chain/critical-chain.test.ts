@@ -12,7 +12,7 @@ const b = prerequisite('b', 'mount', 'mount /b');
 const end = { type: 'run-ended', outcome: 'ready', exitCode: 0, reason: '', advice: '' } as const;
 
 describe('the critical chain', () => {
-  it('goes from the first look over what came after what to the service that worked last', () => {
+  it('leads from the first check along `after` to the last service that became ready', () => {
     expect(chainOf(reportOf(runs.goodBoot()))).toEqual([
       '0 prepare 1ms: before the first check',
       '1 prerequisite ring0, 2.1s: 10.77.0.11: on no interface',
@@ -34,7 +34,7 @@ describe('the critical chain', () => {
     ]);
   });
 
-  it('of a late run has what was late, not what else was unmet, and pcsd after it', () => {
+  it('of a late run has only the late prerequisite, followed by pcsd', () => {
     expect(chainOf(reportOf(runs.lateBoot()))).toEqual([
       '0 prerequisite ring0, 3ms: first check',
       '3 prerequisite san, 2min: not met in time: 10.9.0.1:3260: no answer within 2s',
@@ -49,7 +49,7 @@ describe('the critical chain', () => {
     );
   });
 
-  it('of a broken run has what broke, not what had not been looked at until the run had drawn its conclusion', () => {
+  it('of a broken run ignores prerequisites that were still unchecked', () => {
     const run = stream([a, b])
       .emit(...watched('a', 'b'))
       .at(20)
@@ -60,7 +60,7 @@ describe('the critical chain', () => {
     expect(chainOf(reportOf(run.events))[0]).toBe('0 prerequisite b, 220ms: broken: masked');
   });
 
-  it('has the stop of a corosync that would have been alone, because of the start that failed', () => {
+  it('includes the stop of a lone corosync after a failed start', () => {
     expect(chainOf(reportOf(runs.loneCorosyncBoot())).slice(5, 8)).toEqual([
       '5521 start pacemaker.service, 39ms: start failed, attempt 1: failed (exit-code): exited with status 127',
       '5560 stop corosync.service, 540ms: being stopped: pacemaker is down, and a node without it must not vote',
@@ -68,7 +68,7 @@ describe('the critical chain', () => {
     ]);
   });
 
-  it('of a node on which all was up has the looks alone', () => {
+  it('has only checks if all services were already running', () => {
     expect(chainOf(reportOf(runs.allUpAlready()))).toEqual([
       '0 readiness corosync.service, 60ms: already running, being checked',
     ]);
@@ -101,7 +101,7 @@ describe('the critical chain', () => {
     ]);
   });
 
-  it('has the looks at what is wrong after a failure', () => {
+  it('includes the diagnosis after a failure', () => {
     const diagnosis = { cause: null, reason: '', culprit: '', units: [], outputs: [] };
     const failed = stream([])
       .emit({ type: 'service-requested', unit: corosync, attempt: 1 })
@@ -121,8 +121,8 @@ describe('the critical chain', () => {
   });
 });
 
-describe('before the gate', () => {
-  it('what was lost again counts from its loss, and before it what else was unmet', () => {
+describe('the critical chain before corosync starts', () => {
+  it('counts a lost prerequisite from its loss, and other unmet ones before that', () => {
     const run = stream([a, b])
       .emit(...watched('a', 'b'))
       .observe('b', 'unmet', '/b: not mounted')
@@ -141,7 +141,7 @@ describe('before the gate', () => {
     ]);
   });
 
-  it('tells the time for which it had to hold from that for which it was not there', () => {
+  it('separates the `stable` time from the unmet time', () => {
     const run = stream([a])
       .emit(...watched('a'))
       .observe('a', 'unmet', 'a:1: connection refused')
@@ -155,7 +155,7 @@ describe('before the gate', () => {
     ]);
   });
 
-  it('has what systemd had queued, and a turn that was put off', () => {
+  it('includes jobs ahead and the stagger delay', () => {
     const run = stream([a])
       .emit(...watched('a'))
       .at(1000)
@@ -202,7 +202,7 @@ describe('before the gate', () => {
     expect(chainOf(reportOf(run.events))).toEqual(['0 prerequisite b, 10min: not met in time']);
   });
 
-  it('one that came with a file read again follows what was waited for before', () => {
+  it('puts a prerequisite that a reload added after the earlier wait', () => {
     const added: RunEventBody = {
       ...{ type: 'config-reloaded' as const, sources: [], deadline: 600_000, prerequisites: [a, b] },
       ...{ added: ['b'], changed: [], removed: [] },
@@ -222,7 +222,7 @@ describe('before the gate', () => {
     ]);
   });
 
-  it('names who was interrupted in the wait', () => {
+  it('names the prerequisite that an interrupted run waited for', () => {
     const run = stream([a])
       .emit(...watched('a'))
       .at(2500)
@@ -241,7 +241,7 @@ test('a report whose events are damaged or unknown still has a chain', () => {
   expect(chainOf(foreign)).toEqual(['0 prepare 8.2s: before the first check']);
 });
 
-test('what took longest counts all stretches of one thing together', () => {
+test('the ranking of waits adds up all segments of one cause', () => {
   const chain = criticalChain(reportOf(runs.retriedBoot()));
   expect(longestOf(chain).map(({ name, kind, took }) => `${name} ${kind} ${took}`)).toEqual([
     'corosync.service backoff 6000',

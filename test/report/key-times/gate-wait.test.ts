@@ -16,17 +16,17 @@ const waitResult = (name: string, at: number, more: Partial<Settled> = {}): Sett
 });
 const givenUp = { required: false, met: false };
 
-describe('what is required held before an optional one was given up', () => {
+describe('the time at which the required prerequisites were met, before an optional one timed out', () => {
   const report = reportOf(withoutNas());
 
-  it('is told in the text with its own time, and what the optional one cost', () => {
+  it('is in the text report, with the extra wait', () => {
     expect(renderText(report, style)).toContain(
       'Prerequisites: 2 of 3 met; all required met after 4s, san last; waited 17s longer for nas\n' +
         '(optional), then continued without it\n',
     );
   });
 
-  it('is told in the journal', () => {
+  it('is reported in the journal', () => {
     const lines = withoutNas()
       .flatMap(createNarrator())
       .map(({ text }) => text);
@@ -48,7 +48,7 @@ describe('what is required held before an optional one was given up', () => {
   });
 });
 
-describe('the wait at the gate', () => {
+describe('the summary of the wait for prerequisites', () => {
   it.each([
     ['nothing when all was met', [waitResult('san', 4000)], 'all met after 4s'],
     [
@@ -71,11 +71,11 @@ describe('the wait at the gate', () => {
       [waitResult('san', 0, { met: false, skipped: true })],
       'continued without san',
     ],
-  ])('tells %s', (_, all, words) => {
+  ])('reports %s', (_, all, words) => {
     expect(gateWords(all)).toBe(words);
   });
 
-  it('is not known where something that is required is missing, or the gate was never passed', () => {
+  it('is missing if a required prerequisite is unmet, or corosync was never allowed to start', () => {
     expect(gateWait([waitResult('san', 4000, { met: false })])).toBeUndefined();
     expect(gateWaitOf(reportOf(runs.lateBoot()))).toBeUndefined();
   });

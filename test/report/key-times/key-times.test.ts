@@ -4,7 +4,7 @@ import * as runs from '../support/runs.ts';
 import { prerequisite, reportOf, stream } from '../support/stream.ts';
 
 describe('the longest wait', () => {
-  it('of a run that was late is for what was late, not for what was unmet as long', () => {
+  it('of a late run is that for the late prerequisite', () => {
     const report = reportOf(runs.lateBoot());
     expect(longestWait(report)).toMatchObject({ name: 'san', state: 'late' });
     expect(longestWait({ ...report, prerequisites: report.prerequisites.toReversed() })?.name).toBe('san');
@@ -27,7 +27,7 @@ describe('the longest wait', () => {
     expect([longestWait(reportOf(events)), queueWait(reportOf(events))]).toEqual([undefined, 19_600]);
   });
 
-  it('of a run that went on is the longest of all', () => {
+  it('of a successful run is the longest of all', () => {
     expect(longestWait(reportOf(runs.goodBoot()))?.name).toBe('san');
   });
 });

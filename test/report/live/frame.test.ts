@@ -96,7 +96,7 @@ describe('the live frame', () => {
         reason: 'node n1 is UNCLEAN: its peers want it fenced',
       }).events;
 
-  it('shows the whole of what is seen of a service below it where the line is too short for both', () => {
+  it('moves the detail of a service to the next line if both do not fit', () => {
     expect(frame(fencedSoon(), 70_300)).toMatchInlineSnapshot(`
       "
       Verifying for 1min 10s: 2 of 3 ready
@@ -167,7 +167,7 @@ describe('the live frame', () => {
     `);
   });
 
-  it('shows services that were found active as on their way, not as a wait', () => {
+  it('shows services that were found active as starting, not as waiting', () => {
     expect(frame(runs.allUpAlready(), 30)).toMatchInlineSnapshot(`
       "
       Verifying for 30ms: 0 of 3 ready

@@ -62,7 +62,7 @@ describe('advice', () => {
     expect((await run.end()).err.match(/<\d> +systemctl daemon-reload$/gm)).toHaveLength(1);
   });
 
-  test('is not lost if an attempt ends before the wait is long', async () => {
+  test('is not lost if an invocation ends before the wait is long', async () => {
     const { err } = await booting(withSan('  store: { unit: mystroe.service }\n')).run('up');
     expect(err).toMatch(/^<6>san: not met: .*\n<6>san: the host answers/m);
   });
@@ -78,7 +78,7 @@ describe('advice', () => {
 describe('the journal of a boot that is stuck for three hours', () => {
   const linesOfSystemd = 6;
 
-  test('repeats the fact ever more rarely, and counts from the first attempt', async () => {
+  test('repeats the fact ever more rarely, and counts from the first invocation', async () => {
     const { lines, attempts } = await bootWithSanAfter(175 * minute, booting(withSan()));
     expect(lines.join('\n')).toMatchInlineSnapshot(`
       "<6>muster 0.1.0 on n1: 2 prerequisites, then corosync.service, pacemaker.service and pcsd.service
@@ -119,7 +119,7 @@ describe('the journal of a boot that is stuck for three hours', () => {
     expect(lines.length).toBeLessThanOrEqual(60);
   });
 
-  test('tells of a missing optional prerequisite once, and that delays the start no longer than its timeout', async () => {
+  test('reports a missing optional prerequisite once, and that delays the start no longer than its timeout', async () => {
     const machine = booting(withSan('  flag: { path: /run/flag, required: false, timeout: 2min }\n'));
     const { lines } = await bootWithSanAfter(175 * minute, machine);
     expect(lines.filter(line => line.includes('flag: not met within'))).toHaveLength(1);

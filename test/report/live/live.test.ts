@@ -47,7 +47,7 @@ async function show(events: readonly RunEvent[], showing: Showing = {}) {
 }
 
 describe('the live view', () => {
-  it('scrolls what is settled by and redraws the rest below it', async () => {
+  it('prints finished steps once and redraws the rest below them', async () => {
     const { screen, playTo } = await show(runs.goodBoot());
     await playTo(2200);
     expect(screen.text()).toMatchInlineSnapshot(`
@@ -78,7 +78,7 @@ describe('the live view', () => {
     `);
   });
 
-  it('leaves only lines that tell what happened, and no timer, when it is closed', async () => {
+  it('leaves only lines that report what happened, and no timer, when it is closed', async () => {
     const { clock, screen, view, playTo } = await show(runs.retriedBoot());
     await playTo(14_200);
     await view.close();
@@ -122,7 +122,7 @@ describe('the live view', () => {
     expect(screen.writes() - before).toBeLessThanOrEqual(11);
   });
 
-  it('draws a rain of events a few times only and sums up what was met at once', async () => {
+  it('draws a burst of events only a few times, and sums up prerequisites that were met together', async () => {
     const names = Array.from({ length: 1000 }, (_, i) => `p${i}`);
     const many = stream(names.map(name => prerequisite(name, 'unit', `unit ${name}`)));
     for (const name of names) many.emit({ type: 'prerequisite-watched', name });
@@ -161,7 +161,7 @@ describe('the live view', () => {
     expect(screen.text()).toMatch(/\nWaiting 0, .*\n\^Z\n\$ fg\nWaiting 1min, no limit at boot/s);
   });
 
-  it('prints what else is told above its frame, and as it is once it is closed', async () => {
+  it('prints other messages above the frame, and directly once it is closed', async () => {
     const { screen, view, playTo } = await show(runs.lateBoot());
     await playTo(25_000);
     view.err('muster: state-unwritable: no space\n');
@@ -207,7 +207,7 @@ describe('the live view', () => {
   });
 });
 
-it('leaves a note to the report, and tells a warning at once', () => {
+it('leaves a note to the report, and reports a warning at once', () => {
   const lines = createProgressLines({ utf8: true });
   const told = (severity: 'note' | 'warning') =>
     lines({ at: 0, type: 'finding', finding: { ...runs.stopOrder, code: 'gap', severity } });

@@ -4,7 +4,7 @@ import { createScreen } from '../support/screen.ts';
 
 const long = (second: number) => `${second}s in progress on a node with a very long name`;
 
-test('a line that is wider than the terminal takes nothing of what is above when it is drawn again', async () => {
+test('redrawing a line that is wider than the terminal erases no earlier output', async () => {
   const terminal = createScreen(20);
   terminal.write('$ muster status\n');
   const screen = await openScreen(terminal.write);
@@ -14,7 +14,7 @@ test('a line that is wider than the terminal takes nothing of what is above when
   );
 });
 
-test('nor does it when the terminal has become narrower, and wider again', async () => {
+test('resizing the terminal erases no earlier output', async () => {
   const terminal = createScreen(20);
   terminal.write('above\n');
   const screen = await openScreen(terminal.write);
@@ -26,7 +26,7 @@ test('nor does it when the terminal has become narrower, and wider again', async
   expect(terminal.text()).toMatch(/^\nabove\n(?:[^\n]{1,30}\n){2}ready\n$/);
 });
 
-test('what is above the frame for good is not broken, and a frame that has not changed is not written', async () => {
+test('permanent lines are not wrapped, and an unchanged frame is not written again', async () => {
   const terminal = createScreen(20);
   const screen = await openScreen(terminal.write);
   screen.draw([long(1)], ['frame'], 20);

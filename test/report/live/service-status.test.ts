@@ -63,11 +63,11 @@ describe('the line for systemctl status', () => {
       'waiting for data, 3min, no limit at boot: the first check has not finished',
     ],
     ['nothing before the run began', statusLine(fold([]), 0), ''],
-  ])('tells %s', (_, told, expected) => {
+  ])('reports %s', (_, told, expected) => {
     expect(told).toBe(expected);
   });
 
-  it('says that the run was told to stop', () => {
+  it('says that the run got a stop request', () => {
     const stopped = stream([runs.storage]).emit(
       { type: 'prerequisite-watched', name: 'data' },
       { type: 'stop-requested', cause: 'SIGTERM', deferred: true },
@@ -129,8 +129,8 @@ function listen({
 
 const waiting = () => runs.lateBoot().filter(({ at }) => at < 30_000);
 
-describe('what systemd is told of a run', () => {
-  it('is how it ended, at last, and leaves no timer behind', async () => {
+describe('the status notifier', () => {
+  it('sends the outcome last, and leaves no timer behind', async () => {
     const { clock, received, status, play } = listen();
     await play(runs.goodBoot());
     await status.close();
@@ -142,7 +142,7 @@ describe('what systemd is told of a run', () => {
     expect(clock.pending()).toBe(0);
   });
 
-  it('is only how it ended when the run was short: nothing is in the way of its first steps', async () => {
+  it('sends only the outcome of a short run', async () => {
     const { received, status, play } = listen();
     await play(runs.allUpAlready());
     const during = received.length;
@@ -150,7 +150,7 @@ describe('what systemd is told of a run', () => {
     expect([during, received.length]).toEqual([0, 1]);
   });
 
-  it('comes not more than once a second while events rain', async () => {
+  it('sends at most once a second during a burst of events', async () => {
     const { clock, received, status, play } = listen();
     await play(waiting().slice(0, 1));
     for (let at = 10; at <= 10_000; at += 10) {
@@ -161,7 +161,7 @@ describe('what systemd is told of a run', () => {
     await status.close();
   });
 
-  it('has the elapsed time renewed every ten seconds at first, and every two minutes in a long wait', async () => {
+  it('refreshes the elapsed time every ten seconds at first, and every two minutes in a long wait', async () => {
     const { clock, received, status, play } = listen();
     await play(waiting());
     await clock.advance(60_000);
@@ -177,7 +177,7 @@ describe('what systemd is told of a run', () => {
   it.each([
     ['for three hours', 60_000, 3 * hour],
     ['for twice as long as the file lets it last', 4 * hour, 8 * hour],
-  ])('lets it go on %s, and no longer', async (_, longest, bound) => {
+  ])('extends the start timeout %s, and no longer', async (_, longest, bound) => {
     const { clock, received, status, play } = listen({ longest });
     await play(waiting());
     await clock.advance(bound + hour);
@@ -189,7 +189,7 @@ describe('what systemd is told of a run', () => {
     await status.close();
   });
 
-  it('asks for no more time once the run was told to stop: that has a limit of its own', async () => {
+  it('does not extend the timeout after a stop request', async () => {
     const { clock, received, status, play } = listen();
     await play([...waiting(), { at: 30_000, type: 'stop-requested', cause: 'SIGTERM', deferred: true }]);
     await clock.advance(60_000);
@@ -198,7 +198,7 @@ describe('what systemd is told of a run', () => {
     await status.close();
   });
 
-  it('asks for more while it takes a stack back: pacemaker alone may need longer', async () => {
+  it('extends the timeout while it rolls back the stack', async () => {
     const { clock, received, status, play } = listen();
     await play([
       ...waiting(),

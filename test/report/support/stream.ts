@@ -108,6 +108,6 @@ export function reportOf(events: readonly RunEvent[], now?: number): Report {
   return report;
 }
 
-/** The first looks at these begin. */
+/** The first checks of these prerequisites begin. */
 export const watched = (...names: string[]): RunEventBody[] =>
   names.map(name => ({ type: 'prerequisite-watched', name }));

@@ -33,7 +33,7 @@ export function stuckBoot(more: string = '', otherEntries: string = '', every: s
   return { ...machine, statusLines, byHand };
 }
 
-/** Runs one attempt after the other, until the boot has lasted at least this long. */
+/** Runs one invocation after the other, until the boot has lasted at least this long. */
 export async function stuckFor(duration: number, more?: string): Promise<StuckBoot> {
   // Nearly all the time of such a test goes into the checks of the SAN.
   const boot = stuckBoot(more, '', '20s');

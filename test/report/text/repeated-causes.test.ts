@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { san, stuckBoot } from '../support/stuck-boot.ts';
 
-test.each(['report', 'status'])('the %s of a second attempt prints a long cause once', async verb => {
+test.each(['report', 'status'])('the %s of a second invocation prints a long cause once', async verb => {
   const boot = stuckBoot('', `  data: { path: "/srv/${'long name '.repeat(14)}end" }\n`);
   boot.world.host.network.set(san, 'open');
   await boot.run('up');

@@ -10,7 +10,7 @@ test.each([
   ['a wide character never in the middle', '磁盘磁盘磁盘', ['磁盘磁盘磁', '盘']],
 ])('breaks %s', (_, text, lines) => expect(wrapWhole(text, 10, style)).toEqual(lines));
 
-test('cuts only what nobody reads to its end', () => {
+test('truncates a text only if it takes too many lines', () => {
   const lines = wrapWhole('x'.repeat(1000), 10, style);
   expect([lines.length, lines.at(-1)]).toEqual([12, 'xxxxxxxxx…']);
 });

@@ -20,7 +20,7 @@ const last = (...bodies: RunEventBody[]) =>
   ).slice(2);
 
 describe('the journal lines', () => {
-  it('tell a good boot', () => {
+  it('report a good boot', () => {
     expect(text(runs.goodBoot())).toMatchInlineSnapshot(`
       "<6>muster 0.1.0 on alpha: 4 prerequisites, then corosync.service, pacemaker.service and pcsd.service
       <6>waiting, with no limit at boot, for data (mount /srv/data), ring0 (address 10.77.0.11), san (tcp 10.9.0.1:3260) and corosync-config (a valid corosync.conf)
@@ -48,7 +48,7 @@ describe('the journal lines', () => {
     `);
   });
 
-  it('tell a late one, at the priority of an error where something required is concerned', () => {
+  it('report a late boot, with error priority for required prerequisites', () => {
     expect(text(runs.lateBoot())).toMatchInlineSnapshot(`
       "<6>muster 0.1.0 on alpha: 4 prerequisites, then corosync.service, pacemaker.service and pcsd.service
       <6>waiting, with no limit at boot, for data (mount /srv/data), ring0 (address 10.77.0.11), san (tcp 10.9.0.1:3260) and clock (clock synchronised, at most 30s, optional)
@@ -73,7 +73,7 @@ describe('the journal lines', () => {
     `);
   });
 
-  it('tell each failed attempt with its journal lines', () => {
+  it('report each failed attempt with its journal lines', () => {
     expect(text(runs.retriedBoot())).toMatchInlineSnapshot(`
       "<6>muster 0.1.0 on alpha: 4 prerequisites, then corosync.service, pacemaker.service and pcsd.service
       <6>waiting, with no limit at boot, for data (mount /srv/data), ring0 (address 10.77.0.11), san (tcp 10.9.0.1:3260) and corosync-config (a valid corosync.conf)
@@ -110,7 +110,7 @@ describe('the journal lines', () => {
     `);
   });
 
-  it('tell that a lone corosync is stopped', () => {
+  it('report that a lone corosync is stopped', () => {
     expect(text(runs.loneCorosyncBoot())).toMatchInlineSnapshot(`
       "<6>muster 0.1.0 on alpha: 4 prerequisites, then corosync.service, pacemaker.service and pcsd.service
       <6>waiting, with no limit at boot, for data (mount /srv/data), ring0 (address 10.77.0.11), san (tcp 10.9.0.1:3260) and corosync-config (a valid corosync.conf)
@@ -140,7 +140,7 @@ describe('the journal lines', () => {
     `);
   });
 
-  it('tell a stack that was up already without speaking of a wait', () => {
+  it('report a stack that was up already without speaking of a wait', () => {
     expect(text(runs.allUpAlready())).toMatchInlineSnapshot(`
       "<6>muster 0.1.0 on alpha: 1 prerequisite, then corosync.service, pacemaker.service and pcsd.service
       <6>corosync.service: already running
@@ -156,7 +156,7 @@ describe('the journal lines', () => {
     `);
   });
 
-  it('tell a reason when it first appears and when it changes, not again', () => {
+  it('report a reason when it first appears and when it changes, not again', () => {
     const unmet = (reason: string): RunEventBody => ({
       type: 'prerequisite-observed',
       name: 'a',
@@ -204,11 +204,11 @@ describe('the journal lines', () => {
       { type: 'finding', finding: { code: 'deadlock', severity: 'error', message: 'm', remedy: 'r' } },
       ['<3>finding deadlock: m', '<3>r'],
     ],
-  ])('tell %s', (_, body, lines) => {
+  ])('report %s', (_, body, lines) => {
     expect(last(body)).toEqual(lines);
   });
 
-  it('tell what was lost again, and go on', () => {
+  it('report what was lost again, and go on', () => {
     const events = startRun()
       .at(1000)
       .meet('a', 'open')
@@ -258,8 +258,8 @@ const own = () =>
     .at(3000)
     .emit({ type: 'service-waiting', unit: 'pcsd.service', prerequisites: ['shared'] });
 
-describe('what a service waits for by itself', () => {
-  it('is told apart from what is waited for before corosync', () => {
+describe('the wait of a service for its own prerequisites', () => {
+  it('is reported separately from the wait before corosync', () => {
     expect(narrated(own().events).slice(1)).toMatchInlineSnapshot(`
       [
         "<6>waiting, with no limit at boot, for a (tcp 10.9.0.1:3260); 1 more prerequisite only for pcsd.service",
@@ -271,7 +271,7 @@ describe('what a service waits for by itself', () => {
     `);
   });
 
-  it('is told before another attempt, too', () => {
+  it('is reported before another attempt, too', () => {
     const events = stream([prerequisite('a', 'tcp', 'tcp 10.9.0.1:3260')]).emit(
       { type: 'service-requested', unit: corosync, attempt: 1 },
       {
@@ -289,7 +289,7 @@ describe('what a service waits for by itself', () => {
     expect(narrated(events).at(-1)).toBe('<6>corosync.service: waiting for a before the next attempt');
   });
 
-  it('is what the run waits for then, in the report and in what is shown live', () => {
+  it('appears as the current activity in the report and the live view', () => {
     const state = own().events.reduce(apply, initialState);
     expect(describeNow(state, 5000)).toBe(
       'pcsd.service: waiting for shared (/srv/shared: not mounted; 5s, no limit at boot)',

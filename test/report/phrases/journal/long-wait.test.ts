@@ -10,7 +10,7 @@ const startRun = () =>
   stream([prerequisite('a', 'tcp', 'tcp 10.9.0.1:3260')]).emit({ type: 'prerequisite-watched', name: 'a' });
 
 describe('the journal lines of a long wait', () => {
-  it('tell a reason that changes all the time now and then, for hours', () => {
+  it('report a reason that changes all the time now and then, for hours', () => {
     const wait = startRun();
     for (let second = 0; second < 6 * 3600; second += 2) {
       wait.at(second * 1000).observe('a', 'unmet', second % 4 === 0 ? 'no answer' : 'no route to host');
@@ -32,7 +32,7 @@ describe('the journal lines of a long wait', () => {
     expect(report?.prerequisites[0]?.detail).toBe('no route to host');
   });
 
-  it('tell how it was met after many changes', () => {
+  it('report how it was met after many changes', () => {
     const wait = startRun();
     for (let at = 0; at < 10_000; at += 1000) wait.at(at).observe('a', 'unmet', `try ${at}`);
     expect(narrated(wait.meet('a', 'open').events).slice(-2)).toEqual([
@@ -41,7 +41,7 @@ describe('the journal lines of a long wait', () => {
     ]);
   });
 
-  it('tell of what comes and goes a few times, and then how often it was lost', () => {
+  it('report the first losses of a flapping prerequisite, and then only their number', () => {
     const wait = flapping(180_000);
     const lines = narrated(wait.events).slice(2);
     const [lost, hint] = ['eth0: no carrier', 'look at the cable'];
@@ -64,7 +64,7 @@ describe('the journal lines of a long wait', () => {
     expect(piped.slice(2)).toEqual(lines.map(line => line.slice(3)));
   });
 
-  it('keep every loss of it in the report, and what was seen each time out of it', () => {
+  it('leave every loss in the report, but not every observation', () => {
     const wait = flapping(6 * 3_600_000);
     expect(narrated(wait.events).length).toBeLessThan(170);
     const report = toReport(wait.events.reduce(apply, initialState));
@@ -73,7 +73,7 @@ describe('the journal lines of a long wait', () => {
     expect(report?.events.filter(({ type }) => type === 'prerequisite-observed').length).toBeLessThan(170);
   });
 
-  it('tell in the end how often what is late was lost', () => {
+  it('report how often a late prerequisite was lost', () => {
     const wait = flapping(180_000).at(181_000);
     wait
       .observe('a', 'unmet', 'eth0: no carrier')

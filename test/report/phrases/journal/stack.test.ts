@@ -25,7 +25,7 @@ async function restarted(): Promise<RunEvent[]> {
   return events;
 }
 
-test('a stack that is started again is told line by line', async () => {
+test('a stack that is started again is reported line by line', async () => {
   const narrate = createNarrator();
   const lines = (await restarted()).flatMap(narrate).map(({ level, text }) => `${level} ${text}`);
   const told = lines.filter(line => /stagger|settle|stopped|started again|attempt 2/.test(line));

@@ -17,7 +17,7 @@ describe('on a terminal that is less high than the report', () => {
     expect(plain.endsWith(`\n\n${head}\n`)).toBe(true);
   });
 
-  it('and not where all of it can be seen', () => {
+  it('the summary is not repeated if the report fits', () => {
     expect(stripVTControlCharacters(onTerminal(60)).split('LATE after')).toHaveLength(2);
   });
 });

@@ -48,11 +48,11 @@ const shown = (events: readonly RunEvent[]) =>
   renderText(reportOf(events), { columns: 200, colour: false, utf8: true, all: false });
 
 describe('the state of the services at a failure', () => {
-  it('is not told as that before a stop when a service that does not work was left up', () => {
+  it('mentions no stop if the failed service was left running', () => {
     expect(shown(failedPacemaker([up(corosync), up(pacemaker)]))).toContain('\n  state after the last attempt:\n');
   });
 
-  it('is told as that before the stop of those that were stopped in the last attempt of the stack', () => {
+  it('names the services that the last attempt stopped afterwards', () => {
     const retry: RunEventBody = { type: 'stack-retry', attempt: 2, of: 2, reason: 'pacemaker does not work' };
     const stops = [pacemaker, corosync].flatMap((unit): RunEventBody[] => [
       { type: 'service-stopping', unit, limit: null },
@@ -69,13 +69,13 @@ describe('a corosync that goes on without pacemaker', () => {
     'corosync runs without pacemaker, so this node votes but cannot run anything, and may be fenced; ' +
     'start pacemaker: muster up; or stop corosync: muster down';
 
-  it('is told in the head of the report and of its pictures, with what to do', () => {
+  it('is reported in the head of the report and of its pictures, with what to do', () => {
     const events = failedPacemaker([up(corosync), killed]);
     expect(shown(events)).toContain(`${shownAs(warning, 'beware', Infinity)}  to do:   mend it\n`);
     expect(headingOf(reportOf(events)).lines).toContainEqual(['Beware', warning]);
   });
 
-  it('is told of a run that was interrupted, too, which has looked for no cause', () => {
+  it('is also reported for an interrupted run, which has no diagnosis', () => {
     const { events } = stream([])
       .emit(gate)
       .start(corosync, 300)
@@ -89,7 +89,7 @@ describe('a corosync that goes on without pacemaker', () => {
     ['pacemaker is up and does not work', failedPacemaker([up(corosync), up(pacemaker)])],
     ['pacemaker shut down for good, and corosync with it', failedPacemaker([up(corosync), shutDown])],
     ['all is well', runs.goodBoot()],
-  ])('is not told when %s', (_, events) => {
+  ])('is not reported when %s', (_, events) => {
     expect(shown(events)).not.toContain('beware:');
   });
 });

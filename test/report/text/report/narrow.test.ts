@@ -83,7 +83,7 @@ describe('on 40 columns', () => {
     );
   });
 
-  it('a check tells below the name what does not fit beside it', () => {
+  it('a check reports below the name what does not fit beside it', () => {
     expect(renderCheck([checked], style)).toBe(
       [
         'unmet    data  /srv/data: not mounted',

@@ -9,7 +9,7 @@ const text = (events: readonly RunEvent[], options: Partial<TextOptions> = {}) =
   renderText(reportOf(events), { ...plain, ...options });
 
 describe('the text report', () => {
-  it('tells a good boot: what was waited for, in which order the services came', () => {
+  it('reports a good boot: what was waited for, in which order the services came', () => {
     expect(text(runs.goodBoot())).toMatchInlineSnapshot(`
       "READY after 8.2s on alpha: every service works
         why:     corosync, pacemaker and pcsd work
@@ -41,7 +41,7 @@ describe('the text report', () => {
     `);
   });
 
-  it('tells of a late one what was not there, what was last seen and what to look at', () => {
+  it('shows the missing prerequisite of a late run, its last result and the remedy', () => {
     expect(text(runs.lateBoot())).toMatchInlineSnapshot(`
       "LATE after 2min 2s on alpha: muster keeps waiting, with no limit at boot
         why:     san was not met within its timeout of 2min; last seen: 10.9.0.1:3260:
@@ -75,7 +75,7 @@ describe('the text report', () => {
     `);
   });
 
-  it('tells of a broken one what is broken', () => {
+  it('names the broken prerequisite of a broken run', () => {
     expect(text(runs.brokenBoot())).toMatchInlineSnapshot(`
       "BROKEN after 1.6s on alpha: something required is broken and needs a repair
         why:     store is broken: store.service: failed (exit-code): exited with
@@ -276,7 +276,7 @@ describe('the text report', () => {
     expect(shown).not.toContain('every service works');
   });
 
-  it('tells a run in progress', () => {
+  it('reports a run in progress', () => {
     expect(text(runs.lateBoot().filter(({ at }) => at < 40_000))).toMatchInlineSnapshot(`
       "IN PROGRESS for 30s on alpha
         why:     waiting for data and 1 more: /srv/data: not mounted
@@ -303,7 +303,7 @@ describe('the text report', () => {
     `);
   });
 
-  it('breaks no line but those of the journal beyond its columns', () => {
+  it('lets only journal lines exceed the terminal width', () => {
     const streams = [runs.goodBoot(), runs.lateBoot(), runs.brokenBoot(), runs.retriedBoot(), runs.loneNodeOfTwo()];
     for (const events of streams) {
       const lines = text(events).split('\n');
@@ -316,7 +316,7 @@ describe('the text report', () => {
     expect(text(runs.lateBoot(), { colour: true })).toContain('\u001b[31mLATE\u001b[0m after 2min 2s');
   });
 
-  it('is the same with and without colours but for them', () => {
+  it('has the same text with and without colours', () => {
     for (const events of [runs.goodBoot(), runs.retriedBoot(), runs.loneNodeOfTwo()]) {
       expect(text(events, { colour: true }).replace(/\u001b\[\d+m/g, '')).toBe(text(events));
     }
@@ -334,14 +334,14 @@ describe('the text report', () => {
     expect(text(many.events, { all: true })).toContain('unit0.service: active');
   });
 
-  it('lets no text of foreign origin steer the terminal', () => {
+  it('escapes control characters in untrusted text', () => {
     const events = stream([prerequisite('a', 'command', 'command x')])
       .emit({ type: 'prerequisite-watched', name: 'a' })
       .observe('a', 'unmet', 'said: \u001b[2J\u0007\nsecond line\u202e').events;
     expect(text(events)).toContain(String.raw`said: \x1b[2J\x07 second line\u202e`);
   });
 
-  it('writes ASCII only where UTF-8 is not to be had', () => {
+  it('writes only ASCII if the terminal lacks UTF-8', () => {
     const events = stream([prerequisite('größe', 'unit', 'unit größe.service')]).events;
     expect(text(events, { utf8: false })).toMatch(/^[\n -~]*$/);
   });

@@ -39,7 +39,7 @@ describe('what a run waited for, in the text', () => {
     expect(text).toMatch(/320ms {2}corosync\.service +starting, attempt 3\n/);
   });
 
-  test('of many are the eight longest, in their order, and all with -v', () => {
+  test('lists the eight longest waits in order of time, and all with -v', () => {
     const report = reportOf(manyInARow(twelve));
     const [title, ...lines] = chainLines(report, style);
     expect(title).toBe('Waited for, in this order; 5 shorter waits are hidden (-v shows all)');
@@ -58,7 +58,7 @@ describe('what a run waited for, in the text', () => {
     expect(report.durationMs).toBe(78_300);
   });
 
-  test('fits 80 columns and cannot steer the terminal', () => {
+  test('fits 80 columns and escapes control characters', () => {
     const name = `${'long-'.repeat(12)}\u001b[31m`;
     for (const line of chainLines(reportOf(manyInARow([name, `${name}2`])), style)) {
       expect(line.length).toBeLessThanOrEqual(80);

@@ -71,7 +71,7 @@ describe('a diagnosis in the text report', () => {
     expect(text(diagnosedBoot(null)).split('\n  started:')[0]).not.toContain('cause:');
   });
 
-  it('says of which moment it tells when what was up then was stopped again', () => {
+  it('says that the states were read before services were stopped', () => {
     const report = reportOf(runs.loneCorosyncBoot());
     const units = [{ ...down, activeState: 'active', subState: 'running', result: 'success', exitStatus: null }];
     const shown = renderText(
@@ -96,7 +96,7 @@ it('is one line on the cause and one on the units in the journal', () => {
   ]);
 });
 
-it('is read back from a file, and a report of before it has none', () => {
+it('is read back from a file, and is null in an older report', () => {
   const report = reportOf(diagnosedBoot());
   expect(reportSchema.parse(JSON.parse(JSON.stringify(report))).diagnosis).toEqual(diagnosis);
   const before = { ...report, diagnosis: undefined };

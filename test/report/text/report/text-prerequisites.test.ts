@@ -6,7 +6,7 @@ import { gate, prerequisite, reportOf, stream, watched, type Stream } from '../.
 
 const plain = { all: false, columns: 80, colour: false, utf8: true };
 
-test('a prerequisite gives a long name a line of its own, and what was seen all the room', () => {
+test('a long prerequisite name gets its own line, with the detail below it', () => {
   const name = 'a-very-long-name-of-a-prerequisite-given-in-a-hurry';
   const seen = 'resolves to 10.9.0.1';
   const good = reportOf(runs.goodBoot());
@@ -15,14 +15,14 @@ test('a prerequisite gives a long name a line of its own, and what was seen all 
   expect(renderText(report, plain)).toMatch(new RegExp(`${name}\n {43}${seen}\n`));
 });
 
-test('what nobody looked at is not told as unmet, and not counted', () => {
+test('an unchecked prerequisite is neither shown nor counted as unmet', () => {
   const held = renderText(reportOf(runs.heldBoot()), plain);
   expect(held).toContain('\nPrerequisites: none of 1 checked\n  unchecked         0  ring0  not checked\n');
   const [lane] = timelineOf(reportOf(runs.heldBoot())).prerequisites.lanes;
   expect([lane?.tone, lane?.note]).toEqual(['none', 'not checked']);
 });
 
-describe('the moment from which all held', () => {
+describe('the time at which all prerequisites were met', () => {
   const [a, b] = [prerequisite('a', 'tcp', 'tcp a:1'), prerequisite('b', 'mount', 'mount /b')];
   const met = (optional = false) =>
     stream([a, { ...b, required: !optional }])
@@ -56,7 +56,7 @@ describe('the moment from which all held', () => {
   });
 });
 
-test('of many that were met each that the run is said to have waited for is shown', () => {
+test('a met prerequisite in the critical chain is never hidden', () => {
   const others = Array.from({ length: 40 }, (_, index) => `p${index}`);
   const [net, san] = [prerequisite('net', 'path', ''), prerequisite('san', 'path', '', { after: ['net'] })];
   const run = stream([net, san, ...others.map(name => prerequisite(name, 'path', ''))]);
@@ -69,7 +69,7 @@ test('of many that were met each that the run is said to have waited for is show
   expect(lines).toContain('  met: 27 more (-v lists all)');
 });
 
-describe('of many that were not met', () => {
+describe('with many unmet prerequisites', () => {
   const names = Array.from({ length: 300 }, (_, index) => `p${index}`);
   const begun = stream(names.map(name => prerequisite(name, 'path', `path /${name}`)));
   for (const name of names) begun.emit({ type: 'prerequisite-watched', name });
@@ -83,7 +83,7 @@ describe('of many that were not met', () => {
     expect(lines).toContain('  not met: 280 more (-v shows all)');
   });
 
-  test('the one that the run is said to have waited for is among those', () => {
+  test('the one in the critical chain is shown', () => {
     const [chain = '', list = ''] = renderText(report, plain).split('\nPrerequisites');
     const [, name = ''] = /\n +1min +(p\d+) +not met/.exec(chain) ?? [];
     expect(list).toMatch(new RegExp(` unmet +1min +${name} `));
