@@ -228,12 +228,25 @@ function wrapDescription(text: string, firstWidth: number, width: number, style:
   return rest === '' ? [first] : [first, ...wrapWhole(rest, width, style)];
 }
 
-type JsonObject = Readonly<Record<string, unknown>>;
+type Durations<Key extends string> = Readonly<Record<`${Key}Ms`, Milliseconds>>;
 
-interface PlanJson extends JsonObject {
-  readonly prerequisites: readonly (JsonObject & Pick<PlannedPrerequisite, 'name' | 'requiredBy'>)[];
+type PrerequisiteJson = Omit<PlannedPrerequisite, 'stable' | 'timeout' | 'latest'> &
+  Durations<'stable' | 'latest'> & { readonly timeoutMs: Milliseconds | null };
+
+type ServiceJson = Pick<PlannedService, 'unit' | 'requires' | 'attempts' | 'evenIfHeld'> &
+  Durations<'longestRequired' | 'startTimeout' | 'longestStart' | 'readyTimeout'> & { readonly ready: string | null };
+
+interface PlanJson extends Durations<'deadline' | 'pause' | 'longestWait'> {
+  readonly schema: string;
+  readonly ok: boolean;
+  readonly nextBoot: NextBoot | null;
+  readonly stopAfterPacemaker: readonly string[];
+  readonly prerequisites: readonly PrerequisiteJson[];
   readonly gate: { readonly after: readonly string[]; readonly deadlineMs: Milliseconds };
-  readonly services: readonly (JsonObject & Pick<PlannedService, 'unit' | 'requires'>)[];
+  readonly services: readonly ServiceJson[];
+  readonly longestWait: Durations<'prerequisites' | 'services' | 'queued' | 'again'>;
+  readonly criticalPath: readonly string[];
+  readonly findings: readonly Finding[];
 }
 
 /**

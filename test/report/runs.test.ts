@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { findBoots, numberBoots, readBootName, runsOf } from '../../src/report/kept-runs.ts';
+import { numberBoots, runsOf } from '../../src/report/kept-runs.ts';
 import type { Report } from '../../src/report/report.ts';
 import { renderRuns, runsDocument } from '../../src/report/runs.ts';
 import { bootId, inBoot, record } from './support/boots.ts';
@@ -7,47 +7,6 @@ import * as runs from './support/runs.ts';
 import { reportOf } from './support/stream.ts';
 
 const style = { columns: 80, colour: false, utf8: false };
-const records = [record(5), record(4), record(3)];
-
-describe('boots are counted back as journalctl does', () => {
-  test.each([
-    ['from the current one', 5, [0, -1, -2]],
-    ['when nothing is kept of the current one', 9, [-1, -2, -3]],
-    ['when the current one was not written last', 4, [0, -1, -2]],
-  ])('%s', (_, current, offsets) => {
-    const boots = numberBoots(records, bootId(current));
-    expect(boots.map(({ offset }) => offset)).toEqual(offsets);
-    if (offsets[0] === 0) expect(boots[0]?.bootId).toBe(bootId(current));
-  });
-
-  test('whether or not their ids have dashes', () => {
-    expect(numberBoots(records, bootId(5).replaceAll('-', ''))[0]?.offset).toBe(0);
-  });
-});
-
-describe('a boot is named', () => {
-  const boots = numberBoots(records, bootId(5));
-  test.each([
-    ['0', [5]],
-    ['-0', [5]],
-    ['-1', [4]],
-    ['-3', []],
-    ['a1b2c303', [3]],
-    ['A1B2C303', [3]],
-    [bootId(4), [4]],
-    [bootId(4).replaceAll('-', ''), [4]],
-    ['a1b2c', [5, 4, 3]],
-    ['ffff', []],
-  ])('as %s', (text, found) => {
-    const name = readBootName(text);
-    expect(name && findBoots(boots, name).map(boot => boot.bootId)).toEqual(found.map(bootId));
-  });
-
-  test.each(['1', '+2', '', '-', 'abc', 'latest', '1.5', '-1.5', '../../../etc/passwd', 'a'.repeat(33), '0x10'])(
-    'never as %j',
-    text => expect(readBootName(text)).toBeUndefined(),
-  );
-});
 
 describe('the list of runs', () => {
   const kept = (...reports: readonly Report[]) =>

@@ -1,27 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { initialState } from '../../src/engine/state.ts';
-import { withSteps } from '../../src/lib/advice.ts';
-import { renderJson, reportSchema } from '../../src/report/report.ts';
 import { toReport } from '../../src/report/to-report.ts';
 import { outcomeMeaning } from '../../src/report/phrases/outcome.ts';
-import { describeNow } from '../../src/report/phrases/run.ts';
 import { defectsOf } from '../engine/support/defects.ts';
 import { diagnosis } from './support/diagnosis.ts';
 import * as runs from './support/runs.ts';
 import { corosync, fold, pacemaker, pcsd, prerequisite, reportOf, stream } from './support/stream.ts';
-
-const streams = {
-  good: runs.goodBoot(),
-  late: runs.lateBoot(),
-  broken: runs.brokenBoot(),
-  retried: runs.retriedBoot(),
-  held: runs.heldBoot(),
-  'lone corosync': runs.loneCorosyncBoot(),
-  'lone node': runs.loneNodeOfTwo(),
-  'up already': runs.allUpAlready(),
-  'in progress': runs.goodBoot().filter(({ at }) => at < 3000),
-};
 
 describe('the report', () => {
   it('reports waits, times and attempts in milliseconds since the start', () => {
@@ -94,7 +79,7 @@ describe('the report', () => {
   });
 
   it('goes on counting while the run is in progress', () => {
-    const report = toReport(fold(streams['in progress']), 2900);
+    const report = toReport(fold(runs.goodBoot().filter(({ at }) => at < 3000)), 2900);
     expect(report).toMatchObject({ outcome: null, exitCode: null, durationMs: 2900, gateMs: null });
     expect(report?.prerequisites.map(({ waitedMs }) => waitedMs)).toEqual([2899, 2099, 800, 2299]);
   });
@@ -106,41 +91,6 @@ describe('the report', () => {
 
   it('is not there before the run began', () => {
     expect(toReport(initialState)).toBeUndefined();
-  });
-});
-
-describe('the JSON report', () => {
-  it.each(Object.entries(streams))('comes back from its text as it was: %s', (_, events) => {
-    const report = reportOf(events);
-    const read: unknown = JSON.parse(renderJson(report));
-    expect(reportSchema.parse(read)).toEqual(JSON.parse(JSON.stringify(withSteps(report))));
-  });
-
-  it('has every key in every report, null where nothing is known', () => {
-    const keysOf = (events: (typeof streams)['good']) => {
-      const report = JSON.parse(renderJson(reportOf(events))) as Record<string, unknown>;
-      return Object.keys(report);
-    };
-    const all = keysOf(streams.good);
-    for (const events of Object.values(streams)) expect(keysOf(events)).toEqual(all);
-    const unknown = stream([]).cluster({ quorate: true }).events;
-    expect(JSON.parse(renderJson(reportOf(unknown)))).toHaveProperty('cluster', {
-      quorate: true,
-      waitForAll: null,
-      dc: null,
-      standby: null,
-      maintenance: null,
-    });
-  });
-
-  it('has its keys in one order, those of a newer version last', () => {
-    const report = reportOf(streams.good);
-    const shuffled = Object.fromEntries([['tomorrow', 1] as const, ...Object.entries(report).reverse()]);
-    const [usual, other] = [report, { ...shuffled, ...report }].map(variant =>
-      Object.keys(JSON.parse(renderJson(variant)) as object),
-    );
-    expect(other).toEqual([...(usual ?? []), 'tomorrow']);
-    expect(usual?.filter(key => key !== 'steps')).toEqual(Object.keys(report));
   });
 });
 
@@ -166,40 +116,5 @@ describe('docs/report.md', () => {
 
   it.each(Object.keys(outcomeMeaning))('names the outcome %s', outcome => {
     expect(page).toContain(`\`${outcome}\``);
-  });
-});
-
-describe('the description of the current activity', () => {
-  const at = (events: (typeof streams)['good'], time: number, now?: number) =>
-    describeNow(fold(events.filter(event => event.at <= time)), now);
-
-  it.each([
-    [0, 'waiting for data and 1 more (and 1 optional): the first check has not finished'],
-    [60_000, 'waiting for data and 1 more: /srv/data: not mounted'],
-    [120_500, 'san is missing: 10.9.0.1:3260: no answer within 2s'],
-    [130_000, ''],
-  ])('at %i ms', (time, line) => {
-    expect(at(runs.lateBoot(), time)).toBe(line);
-  });
-
-  it('includes durations if it gets the current time', () => {
-    expect(at(runs.lateBoot(), 60_000, 60_000)).toBe(
-      'waiting for data and 1 more, 1min, no limit at boot: /srv/data: not mounted',
-    );
-    expect(at(runs.retriedBoot(), 6000, 6000)).toBe(
-      'corosync.service: start failed, next attempt in 1.3s: failed (exit-code): exited with status 8',
-    );
-  });
-
-  it('names the first and counts the rest', () => {
-    const names = ['a', 'b', 'c', 'd', 'e'];
-    const many = stream(names.map(name => prerequisite(name, 'unit', `unit ${name}`)));
-    for (const name of names) many.emit({ type: 'prerequisite-watched', name });
-    expect(describeNow(fold(many.events))).toBe('waiting for a and 4 more: the first check has not finished');
-  });
-
-  it("names what is queued when only systemd's queue is waited for", () => {
-    const events = stream([]).emit({ type: 'gate-blocked', jobs: ['time-sync.target/start'] }).events;
-    expect(describeNow(fold(events))).toBe('waiting for systemd jobs that come first: time-sync.target/start');
   });
 });

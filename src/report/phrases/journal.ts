@@ -43,7 +43,7 @@ import {
 
 export interface Line {
   readonly level: 'info' | 'warning' | 'error';
-  /** The text may still hold control characters, so pass it through safeLine() before printing it. */
+  /** The text may still hold control characters, so pass it through `safeLine` before printing it. */
   readonly text: string;
   /** What to do about the fact in `text`. */
   readonly advice?: string;

@@ -41,7 +41,7 @@ export function safeLine(text: string): string {
 }
 
 /**
- * Escapes control characters with safeLine(). If the terminal lacks UTF-8, it also replaces each character outside
+ * Escapes control characters with `safeLine`. If the terminal lacks UTF-8, it also replaces each character outside
  * ASCII with `?`.
  */
 export function clean(text: string, { utf8 }: { readonly utf8: boolean }): string {
@@ -99,7 +99,7 @@ export class Page {
   }
 
   /**
-   * Appends `text` after the label `label`, wrapped to the terminal and with control characters escaped. It highlights
+   * Appends `text` after `label`, wrapped to the terminal and with control characters escaped. It highlights
    * `word` in the first line.
    */
   say(label: string, text: string, word = '', highlight: Paint = 'bold'): void {
@@ -107,7 +107,7 @@ export class Page {
     this.add(head.replace(word, this.paint(word, highlight)), ...rest);
   }
 
-  /** Appends advice after the label `label`, with one step per line. It does nothing if there is no advice. */
+  /** Appends advice after `label`, with one step per line. It does nothing if there is no advice. */
   remedy(label: string, text: string | undefined): void {
     if (text) this.add(...wrapSteps(label, this.clean(text), this.style.columns));
   }

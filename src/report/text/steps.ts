@@ -79,7 +79,7 @@ export function foldLine(line: string, columns: number): string[] {
   const [first = ''] = /^ *(?:(?:=|->) )?/.exec(line) ?? [];
   const margin = ' '.repeat(first.length);
 
-  // stepsOf() splits the message into clauses at its semicolons. Clauses without a command are joined again, so that
+  // `stepsOf` splits the message into clauses at its semicolons. Clauses without a command are joined again, so that
   // only a command forces a line break.
   const parts: AdviceStep[] = [];
   for (const step of stepsOf(line.slice(first.length))) {

@@ -67,7 +67,7 @@ function fillLines(label: string, text: string, columns: number): string[] {
 }
 
 /**
- * wrapWhole() cuts a text after this many lines, so that a long value, such as a shell script from muster.yaml, does
+ * `wrapWhole` cuts a text after this many lines, so that a long value, such as a shell script from muster.yaml, does
  * not fill the screen.
  */
 const maxLines = 12;
