@@ -273,8 +273,8 @@ type ServiceFields = z.infer<typeof serviceFields>;
 type PartialSettings<Settings> = { readonly [Key in keyof Settings]?: Settings[Key] | undefined };
 
 /**
- * Overlays the defaults (`defaultValues`) with the settings from muster.yaml (`overrides`). A plain spread works, because zod omits
- * missing keys instead of setting them to undefined.
+ * Overlays the defaults with the settings from muster.yaml. A plain spread works, because zod omits missing keys
+ * instead of setting them to undefined.
  */
 export function withDefaults<Settings>(defaultValues: Settings, overrides: PartialSettings<Settings> = {}): Settings {
   return { ...defaultValues, ...overrides };

@@ -1,4 +1,4 @@
-/** Parses one condition, such as `{ tcp: … }`, and those nested in it. Each function reports mistakes and returns null. */
+/** Parses one condition, such as `{ tcp: … }`, and those nested in it. A mistake is reported, and yields null. */
 import { isMap, isSeq } from 'yaml';
 import type { ConditionSpec } from '../kinds/spec.ts';
 import { quote } from '../lib/terminal-text.ts';
@@ -84,8 +84,8 @@ function reportNoKind(map: MapNode, owner: SourceSpan, { source, kinds, common }
 }
 
 /**
- * Validates the settings of one condition, such as `{ tcp: … }`, and reads the conditions nested in it. `reportedKeys` lists
- * the keys that the caller has already reported as errors.
+ * Validates the settings of one condition, such as `{ tcp: … }`, and reads the conditions nested in it. `reportedKeys`
+ * lists the keys that the caller has already reported as errors.
  */
 export function parseConditionSpec(
   kind: TableKind,
