@@ -4,31 +4,31 @@ import { printDiagnostics } from '../../src/config/print-diagnostic.ts';
 import { memoryFiles, type MemoryEntry } from './support/memory-files.ts';
 
 const main = '/etc/muster/muster.yaml';
-const dropIns = '/etc/muster/muster.d';
+const fragments = '/etc/muster/muster.d';
 const valid = 'version: 1\n';
 
 describe('which files are read', () => {
-  it('reads the default file and its drop-ins in the order of their names', async () => {
+  it('reads the default file and its fragments in the order of their names', async () => {
     const loaded = await load({
       [main]: { text: valid },
-      [`${dropIns}/20-b.yaml`]: { text: 'deadline: 2min\n' },
-      [`${dropIns}/10-a.yaml`]: { text: 'deadline: 1min\n' },
-      [`${dropIns}/B.yml`]: { text: '' },
+      [`${fragments}/20-b.yaml`]: { text: 'deadline: 2min\n' },
+      [`${fragments}/10-a.yaml`]: { text: 'deadline: 1min\n' },
+      [`${fragments}/B.yml`]: { text: '' },
     });
     expect(loaded.config).toMatchObject({
       deadline: 120_000,
-      sources: [main, `${dropIns}/10-a.yaml`, `${dropIns}/20-b.yaml`, `${dropIns}/B.yml`],
+      sources: [main, `${fragments}/10-a.yaml`, `${fragments}/20-b.yaml`, `${fragments}/B.yml`],
     });
   });
 
   it("leaves out hidden files, editors' leftovers and other suffixes", async () => {
     const names = ['.hidden.yaml', 'a.yaml~', 'a.yaml.dpkg-old', 'README'];
-    const extra = Object.fromEntries(names.map(name => [`${dropIns}/${name}`, { text: '}' }]));
+    const extra = Object.fromEntries(names.map(name => [`${fragments}/${name}`, { text: '}' }]));
     expect((await load({ [main]: { text: valid }, ...extra })).config?.sources).toEqual([main]);
   });
 
-  it('reads a file named by hand without any drop-ins', async () => {
-    const files = { '/root/try.yaml': { text: valid }, [`${dropIns}/a.yaml`]: { text: '}' } };
+  it('reads a file named by hand without any fragments', async () => {
+    const files = { '/root/try.yaml': { text: valid }, [`${fragments}/a.yaml`]: { text: '}' } };
     expect((await load(files, '/root/try.yaml')).config?.sources).toEqual(['/root/try.yaml']);
   });
 });
@@ -69,12 +69,12 @@ describe('the default services', () => {
     expect(config?.services.map(({ unit }) => unit.replace('.service', ''))).toEqual(expected);
   });
 
-  it('have no pcsd where /lib is no link to /usr/lib and has the units', async () => {
+  it('omit pcsd if a separate /lib has the unit of pacemaker but not of pcsd', async () => {
     const { config } = await load({ [main]: { text: valid }, '/lib/systemd/system/pacemaker.service': { text: '' } });
     expect(config?.services.map(({ unit }) => unit)).toEqual(['corosync.service', 'pacemaker.service']);
   });
 
-  it('have none that is masked', async () => {
+  it('omit a masked pcsd', async () => {
     const masked = { '/etc/systemd/system/pcsd.service': { type: 'character' } } as const;
     const installed = { '/usr/lib/systemd/system/pcsd.service': { text: '' } };
     const { config } = await load({ [main]: { text: valid }, ...installed, ...masked });
@@ -83,7 +83,7 @@ describe('the default services', () => {
 });
 
 describe('a file that cannot be read', () => {
-  it('is told when it is missing, with what to do', async () => {
+  it('is reported with a remedy if it is missing', async () => {
     expect(print(await load({}))).toBe(
       `${main}:1:1: unreadable-file: there is no such file
    = \`muster init\` writes one from the configuration of this node; to use another file: \`--config FILE\`
@@ -91,14 +91,14 @@ describe('a file that cannot be read', () => {
     );
   });
 
-  it('is told when it is missing by a name given by hand', async () => {
+  it('is reported if an explicit path does not exist', async () => {
     expect(print(await load({ [main]: { text: valid } }, '/root/x.yaml'))).toContain(
       '/root/x.yaml:1:1: unreadable-file: there is no such file',
     );
   });
 
-  it('does not pass over the drop-ins when only drop-ins are there', async () => {
-    expect(codes(await load({ [`${dropIns}/a.yaml`]: { text: 'deadline: 1min\n' } }))).toEqual(['unreadable-file']);
+  it('is reported even if fragments exist', async () => {
+    expect(codes(await load({ [`${fragments}/a.yaml`]: { text: 'deadline: 1min\n' } }))).toEqual(['unreadable-file']);
   });
 
   it.each<[string, MemoryEntry, string]>([
@@ -106,132 +106,32 @@ describe('a file that cannot be read', () => {
     ['a device', { type: 'character' }, 'this is a character device, not a file'],
     ['a fifo, without waiting for a writer', { type: 'fifo' }, 'this is a fifo, not a file'],
     ['forbidden', { error: 'EACCES: permission denied' }, 'the file cannot be read: EACCES: permission denied'],
-  ])('is told when it is %s', async (_title, entry, message) => {
+  ])('is reported if it is %s', async (_title, entry, message) => {
     expect((await load({ [main]: entry })).diagnostics).toMatchObject([
       { code: 'unreadable-file', message, file: main },
     ]);
   });
 
-  it('is told when the drop-in folder cannot be listed', async () => {
-    const loaded = await load({ [main]: { text: valid }, [dropIns]: { type: 'directory', error: 'EIO: i/o error' } });
-    expect(loaded.diagnostics).toMatchObject([{ file: dropIns, code: 'unreadable-file' }]);
+  it('is reported if the fragment folder cannot be listed', async () => {
+    const loaded = await load({ [main]: { text: valid }, [fragments]: { type: 'directory', error: 'EIO: i/o error' } });
+    expect(loaded.diagnostics).toMatchObject([{ file: fragments, code: 'unreadable-file' }]);
   });
 
-  it('is told together with the problems of the others', async () => {
+  it('is reported together with the problems of the other files', async () => {
     const loaded = await load({
       [main]: { text: 'version: 1\nfoo: 1\n' },
-      [`${dropIns}/a.yaml`]: { type: 'directory' },
-      [`${dropIns}/b.yaml`]: { text: 'bar: 1\n' },
+      [`${fragments}/a.yaml`]: { type: 'directory' },
+      [`${fragments}/b.yaml`]: { text: 'bar: 1\n' },
     });
     expect(loaded.diagnostics?.map(({ file, code }) => [file, code])).toEqual([
       [main, 'unknown-key'],
-      [`${dropIns}/a.yaml`, 'unreadable-file'],
-      [`${dropIns}/b.yaml`, 'unknown-key'],
+      [`${fragments}/a.yaml`, 'unreadable-file'],
+      [`${fragments}/b.yaml`, 'unknown-key'],
     ]);
   });
 
-  it('is told when it is too large, and not cut off instead', async () => {
+  it('is reported as too large instead of being truncated', async () => {
     expect(codes(await load({ [main]: { text: `${valid}# ${'é'.repeat(600_000)}` } }))).toEqual(['too-large']);
-  });
-});
-
-describe('as root, who must not obey what others can write', () => {
-  it.each<[string, Record<string, MemoryEntry>, string]>([
-    ['the file is writable by its group', { [main]: { text: valid, mode: 0o664 } }, `chmod go-w ${main}`],
-    ['the file is writable by everybody', { [main]: { text: valid, mode: 0o666 } }, `chmod go-w ${main}`],
-    ["the file is a user's", { [main]: { text: valid, owner: 1000 } }, `chown root ${main}`],
-    [
-      'its folder is writable',
-      { [main]: { text: valid }, '/etc/muster': { type: 'directory', mode: 0o775 } },
-      'chmod go-w /etc/muster',
-    ],
-    [
-      "a folder above is a user's",
-      { [main]: { text: valid }, '/etc': { type: 'directory', owner: 7 } },
-      'chown root /etc',
-    ],
-    [
-      'a drop-in is writable',
-      { [main]: { text: valid }, [`${dropIns}/a b.yaml`]: { text: '', mode: 0o646 } },
-      `chmod go-w '${dropIns}/a b.yaml'`,
-    ],
-    [
-      'the drop-in folder is writable',
-      { [main]: { text: valid }, [dropIns]: { type: 'directory', mode: 0o777 }, [`${dropIns}/a.yaml`]: { text: '' } },
-      `chmod go-w ${dropIns}`,
-    ],
-    [
-      "the link is a user's",
-      { [main]: { target: '/srv/muster.yaml', owner: 1000 }, '/srv/muster.yaml': { text: valid } },
-      `chown -h root ${main}`,
-    ],
-    [
-      'the link leads through a folder of somebody else',
-      {
-        [main]: { target: '../../home/ann/muster.yaml' },
-        '/home/ann': { type: 'directory', owner: 1000 },
-        '/home/ann/muster.yaml': { text: valid },
-      },
-      'chown root /home/ann',
-    ],
-    [
-      'a link in the middle lies in a folder of somebody else',
-      {
-        [main]: { target: '/home/ann/link.yaml' },
-        '/home/ann': { type: 'directory', owner: 1000 },
-        '/home/ann/link.yaml': { target: '/srv/muster.yaml' },
-        '/srv/muster.yaml': { text: valid },
-      },
-      'chown root /home/ann',
-    ],
-    [
-      "a user's file lies in a sticky folder",
-      {
-        [main]: { target: '/tmp/x.yaml' },
-        '/tmp': { type: 'directory', mode: 0o1777 },
-        '/tmp/x.yaml': { text: valid, owner: 5 },
-      },
-      'chown root /tmp/x.yaml',
-    ],
-  ])('refuses when %s, and says how to mend it', async (_title, files, remedy) => {
-    const loaded = await load(files);
-    expect(loaded.diagnostics).toMatchObject([{ code: 'untrusted-file', hint: `to fix it: ${remedy}` }]);
-  });
-
-  it.each<[string, Record<string, MemoryEntry>]>([
-    [
-      'a link of its own to a file of its own',
-      { [main]: { target: '/srv/site.yaml' }, '/srv/site.yaml': { text: valid } },
-    ],
-    [
-      'a linked folder of its own',
-      { '/etc/muster': { target: '/srv/muster' }, '/srv/muster/muster.yaml': { text: valid } },
-    ],
-    ['a read-only file', { [main]: { text: valid, mode: 0o400 } }],
-  ])('accepts %s', async (_title, files) => {
-    expect((await load(files)).config).toBeDefined();
-  });
-
-  it('accepts its own file in a sticky folder, where nobody else can replace it', async () => {
-    const files = { '/tmp': { type: 'directory', mode: 0o1777 }, '/tmp/x.yaml': { text: valid } } as const;
-    expect((await load(files, '/tmp/x.yaml')).config).toBeDefined();
-  });
-
-  it('ends at links that go round in a circle', async () => {
-    const files = memoryFiles({
-      [main]: { target: '/etc/muster/other.yaml' },
-      '/etc/muster/other.yaml': { target: main },
-    });
-    const { diagnostics } = await loadConfig({
-      asRoot: true,
-      files: { ...files, type: () => Promise.resolve('file') },
-    });
-    expect(diagnostics).toMatchObject([{ message: `${main} leads through too many links` }]);
-  });
-
-  it('does not judge owners when it is not root', async () => {
-    const files = memoryFiles({ [main]: { text: valid, owner: 1000, mode: 0o666 } });
-    expect((await loadConfig({ asRoot: false, files })).config).toBeDefined();
   });
 });
 

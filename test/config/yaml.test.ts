@@ -24,7 +24,7 @@ describe('a hostile file is refused without harm', () => {
     ['half of a surrogate pair', 'version: 1\nprerequisites: { a: { path: "/\ud800" } }', 'not-text'],
   ])('%s', (_title, text, code) => {
     const { diagnostics } = readConfig([{ file: 'f', text }]);
-    expect(diagnostics?.map(each => each.code)).toContain(code);
+    expect(diagnostics?.map(diagnostic => diagnostic.code)).toContain(code);
     expectPlacesInside(diagnostics, text);
     expect(printDiagnostics(diagnostics ?? [], [{ file: 'f', text }]).length).toBeLessThan(60_000);
   });
@@ -46,7 +46,7 @@ describe('a hostile file is refused without harm', () => {
     ['a port too large', 'version: 1\nprerequisites: { a: { tcp: "h:1e99" } }', 'bad-value'],
   ])('%s', (_title, text, code) => {
     const { diagnostics } = readConfig([{ file: 'f', text }]);
-    expect(diagnostics?.map(each => each.code)).toContain(code);
+    expect(diagnostics?.map(diagnostic => diagnostic.code)).toContain(code);
     expectPlacesInside(diagnostics, text);
     expect(printDiagnostics(diagnostics ?? [], [{ file: 'f', text }])).not.toMatch(
       /9007199254740991|undefined|NaN(?!s)|\[object/,
@@ -84,7 +84,7 @@ describe('a hostile file is refused without harm', () => {
     expect(Object.hasOwn(Object.prototype, 'polluted')).toBe(false);
   });
 
-  it('prints nothing that a terminal would obey', () => {
+  it('prints no terminal control characters', () => {
     const text = 'version: 1\n"\\e]0;owned\\a\\x9b31m": 1\n"\\u202egnp": { "\\r\\n::error": 1 }\ndeadline: "\\e[2J"\n';
     const { diagnostics } = readConfig([{ file: 'a\u001b[31m.yaml', text }]);
     const printed = printDiagnostics(diagnostics ?? [], [{ file: 'a\u001b[31m.yaml', text }]);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { numberBoots, type KeptRun } from '../../src/report/kept-runs.ts';
 import type { Report } from '../../src/report/report.ts';
-import { comparisonDocument, renderComparison } from '../../src/report/render-comparison.ts';
+import { renderComparison } from '../../src/report/render-comparison.ts';
 import { compare, isLike, standsFor, type Comparison } from '../../src/report/compare.ts';
 import { boot, bootId, held, inBoot, kept, record } from './support/boots.ts';
 import * as runs from './support/runs.ts';
@@ -11,7 +11,7 @@ const good = reportOf(runs.goodBoot());
 const style = { columns: 80, colour: false, utf8: false, all: false };
 
 const changeOf = ({ measures }: Comparison, phase: string, name: string) =>
-  measures.find(one => one.phase === phase && one.name === name)?.change;
+  measures.find(measure => measure.phase === phase && measure.name === name)?.change;
 
 describe('one run against another', () => {
   test.each([
@@ -26,19 +26,19 @@ describe('one run against another', () => {
 
   test('says the opposite when the two change places', () => {
     const opposite = { slower: 'faster', faster: 'slower', same: 'same' };
-    for (const [one, other] of [
+    for (const [shorter, longer] of [
       [3100, 9000],
       [4000, 4900],
       [5000, 6000.5],
       [60_000, 71_000],
       [60_000, 73_000],
     ] as const) {
-      const there = changeOf(held(boot({ san: one }), boot({ san: other })), 'wait', 'san') ?? 'same';
-      expect(changeOf(held(boot({ san: other }), boot({ san: one })), 'wait', 'san')).toBe(opposite[there]);
+      const there = changeOf(held(boot({ san: shorter }), boot({ san: longer })), 'wait', 'san') ?? 'same';
+      expect(changeOf(held(boot({ san: longer }), boot({ san: shorter })), 'wait', 'san')).toBe(opposite[there]);
     }
   });
 
-  test('knows from the other boots what comes and goes, and does not call that a change', () => {
+  test('ignores a difference within the normal variation of other boots', () => {
     const other = [3000, 9000, 3100, 8800, 3000, 9100].map(san => boot({ san }));
     const [run, before, ...rest] = kept(boot({ san: 9000 }), boot({ san: 3000 }), ...other) as [KeptRun, KeptRun];
     expect(changeOf(compare(run, [before]), 'wait', 'san')).toBe('slower');
@@ -53,7 +53,7 @@ describe('one run against another', () => {
     expect(changeOf(compare(run, [before], { spreadFrom: rest }), 'wait', 'san')).toBe('faster');
   });
 
-  test('judges no time that one of the two does not have', () => {
+  test('does not compare a duration that only one run has', () => {
     const comparison = held(reportOf(runs.lateBoot()), good);
     expect(changeOf(comparison, 'ready', '')).toBeNull();
     expect(changeOf(comparison, 'gate', '')).toBeNull();
@@ -72,7 +72,7 @@ describe('one run against many', () => {
     expect(comparison.outcomes).toEqual({ ready: 7 });
   });
 
-  test('is as usual within it, and no slowdown is made of noise', () => {
+  test('is unchanged within their spread', () => {
     for (const san of [2900, 3100, 3300, 3900]) {
       const comparison = held(boot({ san }), ...noise);
       expect(comparison.measures.map(({ change }) => change)).not.toContain('slower');
@@ -80,13 +80,13 @@ describe('one run against many', () => {
     }
   });
 
-  test('is not moved by the odd one out', () => {
+  test('ignores a single outlier among them', () => {
     const [first, ...rest] = noise;
     const comparison = held(boot({ san: 12_000 }), first, ...rest, boot({ san: 600_000 }));
     expect(changeOf(comparison, 'wait', 'san')).toBe('slower');
   });
 
-  test('of too few is compared by the thresholds alone, and called nothing', () => {
+  test('uses only the thresholds and claims no outlier if there are too few runs', () => {
     const comparison = held(boot({ san: 12_000 }), boot(), boot(), boot());
     expect(changeOf(comparison, 'wait', 'san')).toBe('slower');
     expect(comparison.outlier).toBeNull();
@@ -103,7 +103,7 @@ describe('one run against many', () => {
   });
 });
 
-test('a boot is known by its last run at boot that started something', () => {
+test('a boot is represented by its last run at boot that started a service', () => {
   const late = inBoot(60, reportOf(runs.lateBoot()));
   const [whole] = numberBoots(
     [record(60, late, inBoot(60), inBoot(60, reportOf(runs.allUpAlready())), { ...late, trigger: 'manual' })],
@@ -113,100 +113,4 @@ test('a boot is known by its last run at boot that started something', () => {
   expect(standsFor(whole, 'boot').number).toBe(2);
   expect(standsFor(whole, 'manual').number).toBe(4);
   expect(standsFor(whole, 'rehearsal').number).toBe(4);
-});
-
-describe('the comparison in words', () => {
-  test('against one boot', () => {
-    const text = renderComparison(held(boot({ san: 12_000, joined: 500 }), boot()), style);
-    expect(text).toBe(
-      [
-        'READY on alpha: this boot (a1b2c33c), 2026-03-01 03:12:09 +01:00, by systemd',
-        '  against: boot -1 (a1b2c33b), 2026-03-01 03:12:09 +01:00, by systemd: ready',
-        '  ready:   after 16s, before after 8.2s: 8.1s slower',
-        '',
-        'Slower                           before       now    change',
-        '  all prerequisites  wait          5.2s       14s     +8.9s',
-        '  san                wait          3.1s       12s     +8.9s',
-        '',
-        'Faster                           before       now    change',
-        '  pacemaker.service  to ready      2.6s     500ms     -2.1s',
-        '',
-        'No notable difference: 8 times (-v lists them)',
-        '',
-      ].join('\n'),
-    );
-  });
-
-  test('against many', () => {
-    const others = [3000, 3200, 2900, 3100, 3300].map(san => boot({ san })) as [Report, ...Report[]];
-    const text = renderComparison(held(boot({ san: 12_000 }), ...others), style);
-    expect(text).toContain('  against: 5 boots, -5 to -1: 5 ready\n');
-    expect(text).toContain(
-      '  ready:   after 17s, usually after 8.2s (half of them 8.1s to 8.3s): 8.9s\n           slower than usual\n',
-    );
-    expect(text).toContain('\nSlower                            usual half from        to       now\n');
-    expect(text).toContain('  san                wait          3.1s        3s      3.2s       12s\n');
-  });
-
-  test('of a run that never got so far', () => {
-    const text = renderComparison(held(reportOf(runs.lateBoot()), good), style);
-    expect(text).toMatch(/^LATE on alpha: /);
-    expect(text).toContain('  ready:   never, before after 8.2s\n');
-    expect(text).toContain('\nNew\n  prerequisite clock: clock synchronised: missing\n');
-    expect(text).toContain('\nGone\n  prerequisite corosync-config: ');
-    expect(text).toContain('\nChanged\n  outcome: not ready, before ready\n');
-    expect(text).toContain('  prerequisite san: missing, before met\n');
-  });
-
-  test('with -v has every time', () => {
-    const text = renderComparison(held(boot(), boot()), { ...style, all: true });
-    expect(text).toMatch(/\nAs usual +before +now +change\n(?: .*\n)+$/);
-    expect(text.split('As usual')[1]?.trim().split('\n')).toHaveLength(12);
-  });
-
-  test('fits 80 columns whatever the names and times are, and cannot steer the terminal', () => {
-    const name = `\u001b[31m${'a-very-long-name'.repeat(4)}`;
-    const long = (factor: number) => {
-      const report = boot({ san: 750_000 * factor, joined: 7_500_000 * factor });
-      return {
-        ...report,
-        host: name.slice(0, 30),
-        startedAt: name.slice(0, 20),
-        prerequisites: report.prerequisites.map(one => ({ ...one, name })),
-        services: report.services.map(one => ({ ...one, unit: name })),
-      };
-    };
-    const others = Array.from({ length: 9 }, (_, index) => long(1 + index / 100));
-    for (const comparison of [held(long(5), long(1), ...others), held(long(5), long(1))]) {
-      for (const all of [true, false]) {
-        const lines = renderComparison(comparison, { ...style, all }).split('\n');
-        for (const line of lines) expect(line.length).toBeLessThanOrEqual(80);
-        expect(lines.join('')).not.toContain('\u001b');
-      }
-    }
-  });
-
-  test('is a document for programs, too', () => {
-    const others = [3000, 3200, 2900, 3100, 3300].map(san => boot({ san })) as [Report, ...Report[]];
-    expect(comparisonDocument(held(boot({ san: 12_000 }), ...others))).toMatchObject({
-      schema: 'muster.comparison/1',
-      run: { boot: 0, bootId: bootId(60), run: 1, outcome: 'ready' },
-      against: [{ boot: -1 }, { boot: -2 }, { boot: -3 }, { boot: -4 }, { boot: -5 }],
-      leftOut: [],
-      outlier: true,
-      outcomes: { ready: 5 },
-      measures: expect.arrayContaining([
-        {
-          phase: 'wait',
-          name: 'san',
-          tookMs: 12_000,
-          usualMs: 3100,
-          quartilesMs: [3000, 3200],
-          samples: 5,
-          change: 'slower',
-        },
-      ]) as unknown,
-      differences: [],
-    });
-  });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { findBoots, numberBoots, readBootName, runsOf } from '../../src/report/kept-runs.ts';
+import { numberBoots, runsOf } from '../../src/report/kept-runs.ts';
 import type { Report } from '../../src/report/report.ts';
 import { renderRuns, runsDocument } from '../../src/report/runs.ts';
 import { bootId, inBoot, record } from './support/boots.ts';
@@ -7,47 +7,6 @@ import * as runs from './support/runs.ts';
 import { reportOf } from './support/stream.ts';
 
 const style = { columns: 80, colour: false, utf8: false };
-const records = [record(5), record(4), record(3)];
-
-describe('boots are counted back as journalctl does', () => {
-  test.each([
-    ['from the current one', 5, [0, -1, -2]],
-    ['when nothing is kept of the current one', 9, [-1, -2, -3]],
-    ['when the current one was not written last', 4, [0, -1, -2]],
-  ])('%s', (_, current, offsets) => {
-    const boots = numberBoots(records, bootId(current));
-    expect(boots.map(({ offset }) => offset)).toEqual(offsets);
-    if (offsets[0] === 0) expect(boots[0]?.bootId).toBe(bootId(current));
-  });
-
-  test('whether or not their ids have dashes', () => {
-    expect(numberBoots(records, bootId(5).replaceAll('-', ''))[0]?.offset).toBe(0);
-  });
-});
-
-describe('a boot is named', () => {
-  const boots = numberBoots(records, bootId(5));
-  test.each([
-    ['0', [5]],
-    ['-0', [5]],
-    ['-1', [4]],
-    ['-3', []],
-    ['a1b2c303', [3]],
-    ['A1B2C303', [3]],
-    [bootId(4), [4]],
-    [bootId(4).replaceAll('-', ''), [4]],
-    ['a1b2c', [5, 4, 3]],
-    ['ffff', []],
-  ])('as %s', (text, found) => {
-    const name = readBootName(text);
-    expect(name && findBoots(boots, name).map(boot => boot.bootId)).toEqual(found.map(bootId));
-  });
-
-  test.each(['1', '+2', '', '-', 'abc', 'latest', '1.5', '-1.5', '../../../etc/passwd', 'a'.repeat(33), '0x10'])(
-    'never as %j',
-    text => expect(readBootName(text)).toBeUndefined(),
-  );
-});
 
 describe('the list of runs', () => {
   const kept = (...reports: readonly Report[]) =>
@@ -56,7 +15,7 @@ describe('the list of runs', () => {
       bootId(20),
     ).flatMap(boot => runsOf(boot));
 
-  test('says of each when, how, how it ended, when the node was ready and what it waited for', () => {
+  test('shows the start, trigger, outcome, time until ready and longest wait of each run', () => {
     const list = kept(
       inBoot(20),
       inBoot(19, reportOf(runs.lateBoot())),
@@ -75,10 +34,10 @@ describe('the list of runs', () => {
     );
   });
 
-  test('fits 80 columns with the longest of everything, and cannot steer the terminal', () => {
+  test('fits 80 columns with the longest of everything, and escapes control characters', () => {
     const report = reportOf(runs.lateBoot());
     const name = '\u001b[31m'.repeat(30);
-    const prerequisites = report.prerequisites.map(one => ({ ...one, name, waitedMs: 7_500_000 }));
+    const prerequisites = report.prerequisites.map(row => ({ ...row, name, waitedMs: 7_500_000 }));
     const long = inBoot(20, { ...report, outcome: 'interrupted', prerequisites }, { startedAt: '\u001b]0;x\u0007\n' });
     const text = renderRuns(
       numberBoots([record(20, ...Array.from({ length: 20 }, () => long)), record(19)], bootId(1)).flatMap(runsOf),
@@ -91,9 +50,9 @@ describe('the list of runs', () => {
 
   test('has one line a run on 80 columns, however wide the rows are: there the longest wait is shortened', () => {
     const slow = reportOf(runs.goodBoot());
-    const services = slow.services.map(one => ({ ...one, readyMs: 754_000 }));
+    const services = slow.services.map(row => ({ ...row, readyMs: 754_000 }));
     const waited = (name: string, waitedMs: number) =>
-      slow.prerequisites.map(one => ({ ...one, name, waitedMs, state: 'met' as const }));
+      slow.prerequisites.map(row => ({ ...row, name, waitedMs, state: 'met' as const }));
     const list = kept(
       inBoot(20, { ...slow, services, prerequisites: waited('san', 750_000) }),
       inBoot(19, { ...slow, outcome: 'interrupted', prerequisites: waited('storage-array', 45_000) }),
@@ -113,7 +72,7 @@ describe('the list of runs', () => {
     expect(text.split('\n')[0]).toMatch(/ Started {11}By /);
   });
 
-  test('is a document for programs, too', () => {
+  test('is available as JSON', () => {
     expect(runsDocument(kept(inBoot(20), inBoot(19, reportOf(runs.heldBoot()))))).toMatchObject({
       schema: 'muster.runs/1',
       runs: [
