@@ -18,10 +18,12 @@ export interface LiveRun {
   readonly writtenAtMs: Milliseconds;
 }
 
-export const statePath = ({ runtime }: Observer): string => `${runtime}/${stateFileName}`;
+type StateReader = Pick<Observer, 'runtime' | 'host' | 'notice'>;
+
+export const statePath = ({ runtime }: Pick<Observer, 'runtime'>): string => `${runtime}/${stateFileName}`;
 
 /** Returns the content of the state file, or undefined if there is none or it cannot be read. */
-export async function readState(caller: Observer, notice = caller.notice): Promise<StateDocument | undefined> {
+export async function readState(caller: StateReader, notice = caller.notice): Promise<StateDocument | undefined> {
   const file = statePath(caller);
   const unseen = (error: unknown) => notice('run-unseen', { reason: messageOf(error) });
   const text = await readReports(caller.host.files, file).catch(unseen);
@@ -33,7 +35,7 @@ export async function readState(caller: Observer, notice = caller.notice): Promi
 }
 
 /** Returns the latest run of this boot, whether it has ended or not. */
-export async function readLiveRun(caller: Observer): Promise<LiveRun | undefined> {
+export async function readLiveRun(caller: StateReader): Promise<LiveRun | undefined> {
   const { files, clock } = caller.host;
   const state = await readState(caller);
   if (!state) return undefined;

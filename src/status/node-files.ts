@@ -13,14 +13,20 @@ export interface LoadOptions {
   readonly revealing?: boolean;
 }
 
-/** Reads the file given with `--config`, or else /etc/muster/muster.yaml with its drop-in files. */
-export function load({ givenFile, system, host }: Observer, options: LoadOptions = {}): Promise<LoadResult> {
+/** Reads the file given with `--config`, or else /etc/muster/muster.yaml with its fragments. */
+export function load(
+  { givenFile, system, host }: Pick<Observer, 'givenFile' | 'system' | 'host'>,
+  options: LoadOptions = {},
+): Promise<LoadResult> {
   const { trusting, revealing = false } = options;
   return loadConfig({ file: givenFile, asRoot: system.userId === 0 && !trusting, revealing, files: host.files });
 }
 
 /** Returns the rejoin guard, which holds this node back after a crash. With `--user` there is none. */
-export function guardOf({ bus, system, host }: Observer, { rejoin }: Config): RejoinGuard | undefined {
+export function guardOf(
+  { bus, system, host }: Pick<Observer, 'bus' | 'system' | 'host'>,
+  { rejoin }: Config,
+): RejoinGuard | undefined {
   if (bus === 'user') return undefined;
   return createRejoinGuard({ files: host.files, clock: host.clock, bootId: system.identity().bootId, rejoin });
 }
