@@ -130,7 +130,7 @@ function linksOf(type: string, value: (name: string) => string): string[] {
 /** True if the resource provides `path` or a folder above it. */
 export function isBelow(path: string, { paths }: Provided): boolean {
   const isIn = (folder: string) => path === folder || path.startsWith(folder === '/' ? '/' : `${folder}/`);
-  return paths.some(each => (typeof each === 'string' ? isIn(each) : each.test(path)));
+  return paths.some(provided => (typeof provided === 'string' ? isIn(provided) : provided.test(path)));
 }
 
 export const drbdFolder = '/etc/drbd.d';

@@ -61,8 +61,8 @@ export async function settle(
   asking: Promise<readonly Result[]>,
   { files }: NodeFacts,
 ): Promise<Checked> {
-  const translate = async (one: Result) =>
-    isFinding(one) ? { ...one, remedy: await forThisNode(one.remedy, files) } : one;
+  const translate = async (result: Result) =>
+    isFinding(result) ? { ...result, remedy: await forThisNode(result.remedy, files) } : result;
   try {
     return { subject, results: await Promise.all((await asking).map(translate)) };
   } catch (error) {

@@ -64,12 +64,12 @@ export const ofCluster = { appliesTo: cluster, rerun: 'restart' } as const;
  * as `{file}` in the cause's message and remedy.
  */
 export function lastMatch(lines: readonly string[], pattern: RegExp, from = ''): Sign | undefined {
-  const line = lines.findLast(each => pattern.test(each));
+  const line = lines.findLast(candidate => pattern.test(candidate));
   return line === undefined ? undefined : { seen: from + line.trim(), words: { ...pattern.exec(line)?.groups } };
 }
 
 export function logged(unit: string, pattern: RegExp): Find {
-  return ({ units }) => lastMatch(units.find(each => each.unit === unit)?.log ?? [], pattern, `${unit}: `);
+  return ({ units }) => lastMatch(units.find(candidate => candidate.unit === unit)?.log ?? [], pattern, `${unit}: `);
 }
 
 export function printed(tool: string, pattern: RegExp): Find {
@@ -94,7 +94,7 @@ export const endsWithoutQuorum = endsFor('not-quorate', 'waits-for-all', 'not-me
  */
 export function culpritIs(test: (unit: UnitEvidence) => string | false): Find {
   return ({ culprit, units }) => {
-    const unit = units.find(each => each.unit === culprit);
+    const unit = units.find(candidate => candidate.unit === culprit);
     const seen = unit !== undefined && test(unit);
     return seen === false ? undefined : { seen: `${culprit} ${seen}` };
   };
@@ -122,5 +122,5 @@ export function unless(test: Test, find: Find): Find {
 }
 
 export function isActive(unit: string): Test {
-  return ({ units }) => units.find(each => each.unit === unit)?.activeState === 'active';
+  return ({ units }) => units.find(candidate => candidate.unit === unit)?.activeState === 'active';
 }

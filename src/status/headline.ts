@@ -183,7 +183,9 @@ function afterGoodRun(view: StatusView, report: Report, head: Headline): Headlin
   if (daemons.some(isUnchecked))
     return effect ? { ...head, isImpeded: true, message: effect + outOfDate, reason, remedy: asRoot } : head;
 
-  const lacked = daemons.filter(({ unit }) => report.services.some(one => one.unit === unit && one.state !== 'ready'));
+  const lacked = daemons.filter(({ unit }) =>
+    report.services.some(service => service.unit === unit && service.state !== 'ready'),
+  );
   const lacking = lacked.filter(daemon => !isProvedNow(daemon, report)).map(({ unit }) => unit);
   const left = rechecks.filter(({ isResolved }) => !isResolved);
   if (effect === '' && lacking.length === lacked.length && left.length === rechecks.length) return head;

@@ -41,7 +41,7 @@ export async function inspectUnits(config: Config | undefined, inspection: Inspe
   const { caller, ports, signal } = inspection;
   const isUser = caller.bus === 'user';
   const listed = config?.services.map(({ unit }) => unit) ?? (await installedDaemons(ports));
-  const isWhole = isUser || [corosync, pacemaker].every(one => listed.includes(one));
+  const isWhole = isUser || [corosync, pacemaker].every(daemon => listed.includes(daemon));
   const units = isWhole ? listed : [...listed, ...(await enabledButUnlisted(listed, ports.systemd))];
   const [bootUnit, ofFailedUnits, lockspace, crashLoops, ...checks] = await Promise.all([
     isUser ? undefined : inspectBootUnit(ports),
@@ -54,7 +54,7 @@ export async function inspectUnits(config: Config | undefined, inspection: Inspe
   // Query only the responsive daemons for cluster problems, because one that has just hung would delay the status
   // again.
   const answering = checks.filter(mayBeAsked).map(({ daemon }) => daemon.unit);
-  const { view, node } = checks.find(one => one.answer?.view)?.answer ?? {};
+  const { view, node } = checks.find(check => check.answer?.view)?.answer ?? {};
   const {
     obstacles,
     byCheck,

@@ -47,7 +47,7 @@ async function recheckPrerequisite(
   { ports, signal }: Inspection,
 ): Promise<Recheck> {
   const { name } = missed;
-  const current = config.prerequisites.find(one => one.name === name);
+  const current = config.prerequisites.find(prerequisite => prerequisite.name === name);
   if (!current) return { isResolved: true, fact: `${name} is no longer in the file` };
   // `corosync -t` writes to the logs, and on a running node the forecast watches corosync.conf and the ring address.
   if (current.spec.kind === 'corosync-config' && isUp(await ports.systemd.unit(corosync)))

@@ -134,7 +134,7 @@ function addEvidence(page: Page, view: StatusView): void {
   if (failedUnits.length > mostFailed)
     page.say('  failed:  ', `${count(failedUnits.length - mostFailed, 'more unit')}; see: systemctl --failed`);
 
-  const counts = failCounts.map(one => `${one.resource} on ${one.node}: ${describeCount(one)}`);
+  const counts = failCounts.map(failCount => `${failCount.resource} on ${failCount.node}: ${describeCount(failCount)}`);
   if (counts.length > 0) page.say('  fail counts: ', shortList(counts, mostListed, '; '));
 
   const crashes = crashesOf(view);

@@ -18,7 +18,7 @@ import { findings } from './support/start-findings.ts';
 const clock = createVirtualClock();
 const tools = { clock, commands: createVirtualCommands(clock), signal: new AbortController().signal };
 
-const look = async ({ file = '', units = {}, files: changes = {}, commands = {} }: Omit<Case, 'when' | 'found'>) => {
+const runCase = async ({ file = '', units = {}, files: changes = {}, commands = {} }: Omit<Case, 'when' | 'found'>) => {
   const systemd = fakeSystemd(node(units));
   const scripted = createVirtualCommands(createVirtualClock());
   sayVersions(scripted);
@@ -29,8 +29,8 @@ const look = async ({ file = '', units = {}, files: changes = {}, commands = {} 
   return { found, systemd, commands: scripted };
 };
 
-test.each([...cases, ...combinationCases, ...rareCases])('$when', async ({ found: expected, ...one }) => {
-  const { found } = await look(one);
+test.each([...cases, ...combinationCases, ...rareCases])('$when', async ({ found: expected, ...testCase }) => {
+  const { found } = await runCase(testCase);
   const lines = found.map(({ code, severity, message }) => `${code} ${severity}: ${message}`);
   expect(withFacts(lines, expected)).toEqual(expected);
 });
@@ -60,13 +60,15 @@ test('every code has a case', () => {
 });
 
 test('each finding says what to do', async () => {
-  for (const one of cases) for (const { remedy } of (await look(one)).found) expect(remedy).not.toBe('');
+  for (const testCase of cases) for (const { remedy } of (await runCase(testCase)).found) expect(remedy).not.toBe('');
 });
 
 test('none names pcs where only crmsh is installed', async () => {
   const all = [...cases, ...combinationCases, ...rareCases];
   const found = await Promise.all(
-    all.map(async one => (await look({ ...one, files: { ...one.files, '/usr/sbin/crm': '' } })).found),
+    all.map(
+      async testCase => (await runCase({ ...testCase, files: { ...testCase.files, '/usr/sbin/crm': '' } })).found,
+    ),
   );
   const remedies = found.flat().map(({ remedy }) => remedy);
   expect(remedies.filter(remedy => /\bpcs /.test(remedy))).toEqual([]);
@@ -89,7 +91,7 @@ test('a run asks no other node', async () => {
 });
 
 test('each unit is asked for once, however many checks look at it, and their states all at once', async () => {
-  const { systemd } = await look({ file: store, units: { 'store.service': safe } });
+  const { systemd } = await runCase({ file: store, units: { 'store.service': safe } });
   expect(systemd.calls).toHaveLength(new Set(systemd.calls).size);
   // The prerequisites, and the targets on the way to them.
   expect(systemd.calls.filter(call => call.startsWith('list'))).toEqual(['list 1', 'list 3']);
@@ -102,7 +104,7 @@ test.each([
   const callsWith = async (count: number) => {
     const names = Array.from({ length: count }, (_, index) => `p${index}`);
     const unit = { activeState: 'active', wantedBy: ['multi-user.target'], before } as const;
-    const { systemd } = await look({
+    const { systemd } = await runCase({
       file: `prerequisites:\n${names.map(name => `  ${name}: { unit: ${name}.service }\n`).join('')}`,
       units: Object.fromEntries(names.map(name => [`${name}.service`, unit])),
     });

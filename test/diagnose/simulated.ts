@@ -28,7 +28,7 @@ export interface Story extends Pick<Case, 'reasonCode'> {
 export function evidence({ culprit = 'pacemaker.service', reason = 'it failed', ...more }: Story): Case {
   const { reasonCode, units = [], outputs = [] } = more;
   const usual = [unit('corosync'), unit('pacemaker')].filter(({ unit: name }) =>
-    units.every(each => each.unit !== name),
+    units.every(candidate => candidate.unit !== name),
   );
   return { reason, reasonCode, culprit, units: [...usual, ...units], outputs };
 }

@@ -6,9 +6,9 @@ const running = { daemons: { corosync: active, pacemaker: active } };
 
 describe('muster status --cluster', () => {
   test('is one table of all nodes, and says what it cannot see', async () => {
-    const one = node(running);
-    await one.world.host.clock.advance(3000);
-    const { code, out } = await one.run('status', '--cluster');
+    const machine = node(running);
+    await machine.world.host.clock.advance(3000);
+    const { code, out } = await machine.run('status', '--cluster');
     expect(out).toMatch(
       /^NODE {2}PACEMAKER +MUSTER +WHEN +UNMET\nn1 +online, DC +- +-\nnot seen: there is no result of n1/,
     );
@@ -36,10 +36,10 @@ describe('muster status --cluster', () => {
   });
 
   test('is no empty table while pacemaker knows no node yet', async () => {
-    const one = node(running);
+    const machine = node(running);
     const stdout = '<pacemaker-result><summary/><nodes/><status code="0"/></pacemaker-result>';
-    one.world.host.commands.answer(['crm_mon', '--one-shot', '--inactive', '--output-as=xml'], { stdout });
-    expect(await one.run('status', '--cluster')).toMatchObject({
+    machine.world.host.commands.answer(['crm_mon', '--one-shot', '--inactive', '--output-as=xml'], { stdout });
+    expect(await machine.run('status', '--cluster')).toMatchObject({
       code: 1,
       err: expect.stringContaining('its controller has not joined yet'),
     });

@@ -5,18 +5,18 @@ import { node, oneFile, type CliNode } from '../cli/support/node.ts';
 import type { VirtualUnit } from '../harnesses/simulation/unit.ts';
 import { stoppedResource } from './support/view.ts';
 
-async function statusOf(one: CliNode, ...more: string[]): Promise<StatusDocument> {
-  return JSON.parse((await one.run('status', '--format', 'json', ...more)).out) as StatusDocument;
+async function statusOf(machine: CliNode, ...more: string[]): Promise<StatusDocument> {
+  return JSON.parse((await machine.run('status', '--format', 'json', ...more)).out) as StatusDocument;
 }
 
 describe('a lockspace that dlm has left in the kernel', () => {
   async function abandoned(): Promise<CliNode> {
-    const one = node();
-    await one.run('up');
-    one.world.systemd.kill('pacemaker.service', { exitStatus: 1 });
-    one.world.host.files.put('/sys/kernel/dlm/shared', { type: 'directory' });
-    one.world.host.files.put('/proc/1/comm', { text: 'systemd\n' });
-    return one;
+    const machine = node();
+    await machine.run('up');
+    machine.world.systemd.kill('pacemaker.service', { exitStatus: 1 });
+    machine.world.host.files.put('/sys/kernel/dlm/shared', { type: 'directory' });
+    machine.world.host.files.put('/proc/1/comm', { text: 'systemd\n' });
+    return machine;
   }
 
   test('asks for a reboot, and never for the start that would reset the node', async () => {
@@ -42,14 +42,14 @@ describe('muster-fallback.service', () => {
   const fallback = { name: 'muster-fallback.service', initially: 'failed' } as const;
 
   test('that has failed is a warning with the reason that it noted', async () => {
-    const one = node({ units: [fallback] });
-    await one.run('up');
-    expect(await statusOf(one)).toMatchObject({
+    const machine = node({ units: [fallback] });
+    await machine.run('up');
+    expect(await statusOf(machine)).toMatchObject({
       health: 'WARNING',
       obstacles: [{ code: 'fell-back', message: 'muster-fallback.service has failed' }],
     });
-    one.stores.put('/run/muster/fallback', 'muster was killed\n');
-    expect((await statusOf(one)).obstacles).toMatchObject([{ code: 'fell-back', message: 'muster was killed' }]);
+    machine.stores.put('/run/muster/fallback', 'muster was killed\n');
+    expect((await statusOf(machine)).obstacles).toMatchObject([{ code: 'fell-back', message: 'muster was killed' }]);
   });
 });
 
@@ -63,45 +63,45 @@ describe('in a boot without a run', () => {
     ['is starting', { initially: 'starting', starts: [{ takes: 60_000 }] }],
     ['is starting', { initially: 'starting', after: [slow.name] }],
   ])('muster.service %s with %j', async (words, unit) => {
-    const one = node({ units: [{ name: 'muster.service', unitFileState: 'enabled', ...unit }, slow] });
-    await one.world.host.clock.advance(100);
-    expect((await statusOf(one)).headline?.message).toBe(`muster.service ${words}`);
+    const machine = node({ units: [{ name: 'muster.service', unitFileState: 'enabled', ...unit }, slow] });
+    await machine.world.host.clock.advance(100);
+    expect((await statusOf(machine)).headline?.message).toBe(`muster.service ${words}`);
   });
 
   test('a disabled cluster is told how to enable it', async () => {
-    const one = node({ units: [{ name: 'muster.service', unitFileState: 'enabled' }] });
-    one.world.host.files.put('/etc/systemd/system/muster.service.d/50-enabled.conf');
-    expect((await statusOf(one)).headline).toMatchObject({
+    const machine = node({ units: [{ name: 'muster.service', unitFileState: 'enabled' }] });
+    machine.world.host.files.put('/etc/systemd/system/muster.service.d/50-enabled.conf');
+    expect((await statusOf(machine)).headline).toMatchObject({
       why: 'the cluster is disabled on this node',
       remedy: 'to start at each boot: systemctl enable pacemaker corosync; now: muster up',
     });
   });
 
   test('each daemon has the state of its unit file, and nothing is known of the cluster', async () => {
-    const one = node({ daemons: { corosync: { unitFileState: 'enabled' }, pcsd: { loadState: 'not-found' } } });
-    const { daemons, cluster } = await statusOf(one);
+    const machine = node({ daemons: { corosync: { unitFileState: 'enabled' }, pcsd: { loadState: 'not-found' } } });
+    const { daemons, cluster } = await statusOf(machine);
     expect([daemons.map(({ enabled }) => enabled), cluster]).toEqual([['enabled', 'disabled', 'not-found'], null]);
   });
 });
 
 describe('a daemon', () => {
   test('that has failed is shown with its last words', async () => {
-    const one = node();
-    await one.run('up');
-    one.world.journal = [
+    const machine = node();
+    await machine.run('up');
+    machine.world.journal = [
       'Address already in use',
       'pcsd.service: Main process exited, code=exited, status=1/FAILURE',
       "pcsd.service: Failed with result 'exit-code'.",
     ].join('\n');
-    one.world.systemd.kill('pcsd.service', { exitStatus: 1 });
-    expect((await one.run('status')).out).toMatch(/\n {2}pcsd: failed\/disabled +Address already in use\n/);
+    machine.world.systemd.kill('pcsd.service', { exitStatus: 1 });
+    expect((await machine.run('status')).out).toMatch(/\n {2}pcsd: failed\/disabled +Address already in use\n/);
   });
 
   test('with a ready of its own is not asked, but the others are', async () => {
     const file = 'version: 1\nservices: [corosync, pacemaker, { unit: pcsd, ready: { path: /srv/ready } }]\n';
-    const one = node({ file, cluster: { pcsd: { reason: 'connection refused' } } });
-    await one.run('up');
-    const { daemons, health } = await statusOf(one);
+    const machine = node({ file, cluster: { pcsd: { reason: 'connection refused' } } });
+    await machine.run('up');
+    const { daemons, health } = await statusOf(machine);
     expect([daemons.map(({ ready }) => ready), health]).toEqual([[true, true, undefined], 'OK']);
   });
 
@@ -109,10 +109,10 @@ describe('a daemon', () => {
     [true, 'NOT WORKING'],
     [false, 'READY'],
   ])('that has lost quorum, where requireQuorum is %s, makes the node %s', async (isRequired, word) => {
-    const one = node({ file: `${oneFile}stack: { requireQuorum: ${isRequired} }\n` });
-    await one.run('up');
-    one.world.cluster.quorate = false;
-    const { headline, obstacles } = await statusOf(one);
+    const machine = node({ file: `${oneFile}stack: { requireQuorum: ${isRequired} }\n` });
+    await machine.run('up');
+    machine.world.cluster.quorate = false;
+    const { headline, obstacles } = await statusOf(machine);
     expect(headline?.word).toBe(word);
     // A corosync that is not ready has still answered, so muster can ask it what is missing.
     expect(obstacles).toMatchObject([{ blocks: true }]);
@@ -126,10 +126,10 @@ describe('the full disk of pacemaker', () => {
     ['is an obstacle while it runs, even if muster does not ask it', 'up', ['disk-full']],
     ['is no obstacle while it is stopped', 'down', []],
   ])('%s', async (_, verb, codes) => {
-    const one = node({ file: ownCheck });
-    await one.run(verb);
-    one.world.host.files.setSpace('/var/lib/pacemaker', { free: 0, size: 2 ** 31, hasInodes: true });
-    expect((await statusOf(one)).obstacles.map(({ code }) => code)).toEqual(codes);
+    const machine = node({ file: ownCheck });
+    await machine.run(verb);
+    machine.world.host.files.setSpace('/var/lib/pacemaker', { free: 0, size: 2 ** 31, hasInodes: true });
+    expect((await statusOf(machine)).obstacles.map(({ code }) => code)).toEqual(codes);
   });
 });
 

@@ -15,21 +15,21 @@ async function rebooted(options: NodeOptions) {
   await before.run('up');
   const record = `/var/lib/muster/boots/${before.bootId}.json`;
   const text = (before.stores.text(record) ?? '').replaceAll(before.bootId, earlierBoot);
-  const one = node(options);
-  one.stores.put(`/var/lib/muster/boots/${earlierBoot}.json`, text);
-  return one;
+  const machine = node(options);
+  machine.stores.put(`/var/lib/muster/boots/${earlierBoot}.json`, text);
+  return machine;
 }
 
-async function startBootUnit(one: ReturnType<typeof node>) {
-  await one.world.systemd.start('muster.service');
-  await one.world.host.clock.advance(100);
+async function startBootUnit(machine: ReturnType<typeof node>) {
+  await machine.world.systemd.start('muster.service');
+  await machine.world.host.clock.advance(100);
 }
 
 describe('after a boot that failed', () => {
   test('status says that there was no run, why and what to do, and names the run before it as one of an earlier boot', async () => {
-    const one = await rebooted({ file: typo, units: [failing] });
-    await startBootUnit(one);
-    const { code, out } = await one.run('status');
+    const machine = await rebooted({ file: typo, units: [failing] });
+    await startBootUnit(machine);
+    const { code, out } = await machine.run('status');
     expect([code, out]).toEqual([
       0,
       expect.stringMatching(/^NO RUN in this boot on n1: muster\.service exited with an error \(status 78\)\n/),
@@ -41,51 +41,51 @@ describe('after a boot that failed', () => {
   });
 
   test('the document says so, too', async () => {
-    const one = await rebooted({ file: typo, units: [failing] });
-    await startBootUnit(one);
-    expect(JSON.parse((await one.run('status', '--format', 'json')).out)).toMatchObject({
+    const machine = await rebooted({ file: typo, units: [failing] });
+    await startBootUnit(machine);
+    expect(JSON.parse((await machine.run('status', '--format', 'json')).out)).toMatchObject({
       headline: { word: 'NO RUN', message: 'muster.service exited with an error (status 78)', remedy: 'muster check' },
-      bootId: one.bootId,
+      bootId: machine.bootId,
       run: { bootId: earlierBoot },
     });
   });
 
   test('report says of which boot the run is', async () => {
-    const one = await rebooted({ file: typo });
-    const { out, err } = await one.run('report');
+    const machine = await rebooted({ file: typo });
+    const { out, err } = await machine.run('report');
     expect([out, err]).toEqual([
       expect.stringMatching(/^NOTE: this report is from an earlier boot \(boot -1\), [^]*\n\nREADY after /),
       '',
     ]);
-    const asJson = await one.run('report', '--format', 'json');
+    const asJson = await machine.run('report', '--format', 'json');
     expect([asJson.out[0], asJson.err]).toEqual([
       '{',
       expect.stringMatching(/^muster: report-earlier-boot: this report is from an earlier boot \(boot -1\), /),
     ]);
-    expect((await one.run('report', '--boot', '-1')).out).toMatch(/^READY after /);
+    expect((await machine.run('report', '--boot', '-1')).out).toMatch(/^READY after /);
   });
 
   test('a restart with a file that became invalid is told, although every service works', async () => {
-    const one = node({ units: [failing] });
-    await one.run('up');
-    one.world.host.files.put(configFile, { text: typo });
-    await startBootUnit(one);
-    expect((await one.run('status')).out).toMatch(
+    const machine = node({ units: [failing] });
+    await machine.run('up');
+    machine.world.host.files.put(configFile, { text: typo });
+    await startBootUnit(machine);
+    expect((await machine.run('status')).out).toMatch(
       /^NO RUN at the last start on n1: muster\.service exited with an error \(status 78\);\s+every service works\s+anyway\n {2}why: {5}the file has 1 problem: /,
     );
   });
 
   test('status takes the services from the last valid file after a typo', async () => {
-    const one = node({ file: typo, units: [{ name: 'exporter.service', ...up }] });
+    const machine = node({ file: typo, units: [{ name: 'exporter.service', ...up }] });
     const files = [{ file: configFile, text: 'version: 1\nservices: [corosync, pacemaker, exporter]\n' }];
-    one.stores.put('/var/lib/muster/last-valid.json', JSON.stringify({ schema: 'muster.last-valid/1', files }));
-    expect((await one.run('status')).out).toMatch(/^\s*exporter\b/m);
+    machine.stores.put('/var/lib/muster/last-valid.json', JSON.stringify({ schema: 'muster.last-valid/1', files }));
+    expect((await machine.run('status')).out).toMatch(/^\s*exporter\b/m);
   });
 
   test('a node without pcs does not lack pcsd because its file is invalid', async () => {
-    const one = node({ file: typo, daemons: { corosync: up, pacemaker: up } });
-    one.world.host.files.put('/usr/lib/systemd/system/pacemaker.service', { text: '[Service]\n' });
-    const { out } = await one.run('status');
+    const machine = node({ file: typo, daemons: { corosync: up, pacemaker: up } });
+    machine.world.host.files.put('/usr/lib/systemd/system/pacemaker.service', { text: '[Service]\n' });
+    const { out } = await machine.run('status');
     expect(out).toMatch(/^\s*corosync\b/m);
     expect(out).not.toMatch(/pcsd|NOT WORKING/);
   });
@@ -93,7 +93,7 @@ describe('after a boot that failed', () => {
   test('systemctl status and the console have what kept the run from beginning', async () => {
     const told: string[] = [];
     const identity = () => ({ host: 'n1', bootId: earlierBoot, trigger: 'boot', pid: 1, version: '1' }) as const;
-    const one = node({
+    const machine = node({
       file: typo,
       system: {
         identity,
@@ -101,7 +101,7 @@ describe('after a boot that failed', () => {
         tellConsole: line => Promise.resolve(void told.push(line)),
       },
     });
-    expect((await one.run('up')).code).toBe(78);
+    expect((await machine.run('up')).code).toBe(78);
     const line = expect.stringMatching(
       /file-invalid: the file has 1 problem: \/etc\/muster\/muster\.yaml:3:12: unknown .*; to do: muster check$/,
     ) as string;
@@ -124,12 +124,12 @@ describe('a node that has never had a run', () => {
 
 describe('when what is so now is not what the run found', () => {
   test('a daemon that hangs is the headline within 6 s, with what to do', async () => {
-    const one = node();
-    await one.run('up');
-    one.world.cluster.hangs = true;
-    const before = one.world.host.clock.now();
-    const { out } = await one.run('status');
-    expect(one.world.host.clock.now() - before).toBeLessThanOrEqual(6000);
+    const machine = node();
+    await machine.run('up');
+    machine.world.cluster.hangs = true;
+    const before = machine.world.host.clock.now();
+    const { out } = await machine.run('status');
+    expect(machine.world.host.clock.now() - before).toBeLessThanOrEqual(6000);
     expect(out).toMatch(/^NOT WORKING on n1: (?:corosync|pacemaker): no answer within 5s: /);
     expect(out.replaceAll(/\s+/g, ' ')).toMatch(
       /to do: - wait for it.*: muster up - if it hangs: muster up --recover (?:cluster: quorate )?last start: ready, /,
@@ -139,27 +139,27 @@ describe('when what is so now is not what the run found', () => {
 
   test('what the file calls ready is asked at the start alone: it may have moved on since', async () => {
     const file = 'version: 1\nservices: [corosync, pacemaker, { unit: app, ready: { path: /run/app } }]\n';
-    const one = node({ file, units: [{ name: 'app.service', starts: [{ takes: 100 }] }] });
-    one.world.host.files.put('/run/app');
-    expect((await one.run('up')).code).toBe(0);
-    one.world.host.files.remove('/run/app');
-    expect((await one.run('status')).out).toMatch(/^READY on n1: /);
+    const machine = node({ file, units: [{ name: 'app.service', starts: [{ takes: 100 }] }] });
+    machine.world.host.files.put('/run/app');
+    expect((await machine.run('up')).code).toBe(0);
+    machine.world.host.files.remove('/run/app');
+    expect((await machine.run('status')).out).toMatch(/^READY on n1: /);
   });
 
   test('what the cluster says is what it says now', async () => {
-    const one = node();
-    await one.run('up');
-    expect((await one.run('status')).out).toMatch(/\n {2}cluster: quorate; DC n1\n/);
-    one.world.systemd.kill('pacemaker.service', { exitStatus: 1 });
-    const { out } = await one.run('status');
+    const machine = node();
+    await machine.run('up');
+    expect((await machine.run('status')).out).toMatch(/\n {2}cluster: quorate; DC n1\n/);
+    machine.world.systemd.kill('pacemaker.service', { exitStatus: 1 });
+    const { out } = await machine.run('status');
     expect(out).toMatch(/^STRANDED: /);
     expect(out).toMatch(/\n {2}cluster: quorate\n/);
   });
 
   test('a cluster that was started by somebody else works', async () => {
-    const one = node({ daemons: { corosync: up, pacemaker: up, pcsd: up }, units: [boot] });
-    await one.world.host.clock.advance(30_000);
-    expect((await one.run('status')).out).toMatch(
+    const machine = node({ daemons: { corosync: up, pacemaker: up, pcsd: up }, units: [boot] });
+    await machine.world.host.clock.advance(30_000);
+    expect((await machine.run('status')).out).toMatch(
       /^NO RUN in this boot on n1: muster starts the cluster from\s+the next boot\s+on;\s+every service\s+works\s+now\n {2}cluster: /,
     );
   });
@@ -167,9 +167,9 @@ describe('when what is so now is not what the run found', () => {
 
 test('a oneshot that has done its work is not missed', async () => {
   const file = 'version: 1\nservices: [corosync, pacemaker, volumes.service]\n';
-  const one = node({ file, units: [{ name: 'volumes.service', type: 'oneshot' }] });
-  await one.run('up');
-  const { out } = await one.run('status');
+  const machine = node({ file, units: [{ name: 'volumes.service', type: 'oneshot' }] });
+  await machine.run('up');
+  const { out } = await machine.run('status');
   expect(out).toMatch(/^READY on n1: /);
   expect(out).toContain('volumes: inactive/');
 });
@@ -184,8 +184,8 @@ test.each<[string, NodeOptions, string[]]>([
 });
 
 test('a daemon that never worked in this boot is not explained as one that fell after a good run', async () => {
-  const one = await rebooted({ daemons: { corosync: up, pacemaker: { initially: 'failed' } } });
-  one.world.journal = 'crit: We were allegedly just fenced by n2 for n2!';
-  const { out } = await one.run('status', '--format', 'json');
+  const machine = await rebooted({ daemons: { corosync: up, pacemaker: { initially: 'failed' } } });
+  machine.world.journal = 'crit: We were allegedly just fenced by n2 for n2!';
+  const { out } = await machine.run('status', '--format', 'json');
   expect(JSON.parse(out)).toMatchObject({ headline: { word: 'STRANDED', why: '' } });
 });

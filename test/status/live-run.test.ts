@@ -6,24 +6,24 @@ const waiting = 'version: 1\nprerequisites: { data: { path: /srv/data, timeout: 
 
 describe('the state file', () => {
   test('of a good run is read without a notice', async () => {
-    const one = node();
-    await one.run('up');
-    expect(await one.run('status')).toMatchObject({ out: expect.stringMatching(/^READY/), err: '' });
+    const machine = node();
+    await machine.run('up');
+    expect(await machine.run('status')).toMatchObject({ out: expect.stringMatching(/^READY/), err: '' });
   });
 
   test('that is damaged is named, and the saved report is shown instead', async () => {
-    const one = node();
-    await one.run('up');
-    one.stores.put(stateFile, '{"schema":');
-    const { out, err } = await one.run('status');
+    const machine = node();
+    await machine.run('up');
+    machine.stores.put(stateFile, '{"schema":');
+    const { out, err } = await machine.run('status');
     expect(out).toMatch(/^READY on n1: /);
     expect(err).toContain(`record-skipped: ${stateFile} is skipped: it is damaged`);
   });
 
   test('that may not be read leaves it open whether there was a run, and says why', async () => {
-    const one = node({ system: { userId: 1000 } });
-    one.stores.fail('/run/muster', 'permission denied');
-    const { out, err } = await one.run('status');
+    const machine = node({ system: { userId: 1000 } });
+    machine.stores.fail('/run/muster', 'permission denied');
+    const { out, err } = await machine.run('status');
     expect(out).toMatch(/^UNKNOWN on n1: /);
     expect(err).toMatch(/run-unseen: .*permission denied/s);
   });
@@ -35,21 +35,21 @@ describe('a run without an outcome', () => {
     ['was killed if another program has its pid', 'sshd\0', /^ENDED WITHOUT A REPORT on n1: /],
     ['was killed if its process is gone', undefined, /^ENDED WITHOUT A REPORT on n1: /],
   ])('%s', async (_, text, headline) => {
-    const one = node({ file: waiting });
-    const { files, clock } = one.world.host;
+    const machine = node({ file: waiting });
+    const { files, clock } = machine.world.host;
     await clock.advance(60_000);
-    const running = await one.begin('up');
+    const running = await machine.begin('up');
     await clock.advance(40_000);
     if (text === undefined) await files.remove('/proc/401');
     else files.put('/proc/401/cmdline', { text });
-    expect((await one.run('status')).out).toMatch(headline);
+    expect((await machine.run('status')).out).toMatch(headline);
     await running.end();
   });
 });
 
 test('a run that has its outcome is over, even while its process lives', async () => {
-  const one = node();
-  await one.run('up');
-  one.world.host.files.put('/proc/401/cmdline', { text: 'muster\0up\0' });
-  expect((await one.run('status')).out).toMatch(/^READY on n1: /);
+  const machine = node();
+  await machine.run('up');
+  machine.world.host.files.put('/proc/401/cmdline', { text: 'muster\0up\0' });
+  expect((await machine.run('status')).out).toMatch(/^READY on n1: /);
 });

@@ -6,10 +6,10 @@ const installed = [{ name: 'muster.service', unitFileState: 'enabled', timeoutSt
 
 /** Its required file has been deleted since the start. */
 async function changedNode(options: NodeOptions = {}): Promise<CliNode> {
-  const one = node({ units: installed, ...options });
-  await one.run('up');
-  await one.world.host.files.remove('/srv/ready');
-  return one;
+  const machine = node({ units: installed, ...options });
+  await machine.run('up');
+  await machine.world.host.files.remove('/srv/ready');
+  return machine;
 }
 
 const answer =
@@ -17,10 +17,10 @@ const answer =
 
 describe('on a node that would not come back', () => {
   test('plan begins with the answer, and fails only with --strict', async () => {
-    const one = await changedNode();
-    const { code, out } = await one.run('plan');
+    const machine = await changedNode();
+    const { code, out } = await machine.run('plan');
     expect([code, out.search(answer)]).toEqual([0, 0]);
-    expect((await one.run('plan', '--strict')).code).toBe(1);
+    expect((await machine.run('plan', '--strict')).code).toBe(1);
   });
 
   test('plan has the reason among its findings in JSON', async () => {
@@ -38,31 +38,33 @@ describe('on a node that would not come back', () => {
   });
 
   test('status shows it, the check warns, and a metric has it', async () => {
-    const one = await changedNode();
-    expect((await one.run('status')).out).toMatch(answer);
-    expect(await one.run('status', '--check')).toMatchObject({
+    const machine = await changedNode();
+    expect((await machine.run('status')).out).toMatch(answer);
+    expect(await machine.run('status', '--check')).toMatchObject({
       code: 1,
       out: 'MUSTER WARNING - READY: every service works; after a reboot this node would wait for ready; see: muster plan\n',
     });
-    const { out } = await one.run('status', '--format', 'prometheus');
+    const { out } = await machine.run('status', '--format', 'prometheus');
     expect(out).toContain('muster_node_next_boot{outcome="waits"} 1\n');
     expect(out).toContain('muster_node_next_boot{outcome="starts"} 0\n');
   });
 
   test('down says so before the first stop, and still stops', async () => {
-    const one = await changedNode();
-    const { code, err } = await one.run('down');
+    const machine = await changedNode();
+    const { code, err } = await machine.run('down');
     expect(err).toMatch(
       /^muster: would-not-return: .*\nAfter a reboot this node would wait for ready\n.*stopping pcsd/s,
     );
-    expect([code, one.world.isActive('corosync')]).toEqual([0, false]);
+    expect([code, machine.world.isActive('corosync')]).toEqual([0, false]);
   });
 });
 
 test('a disabled cluster is no warning of the check', async () => {
-  const one = await changedNode({ units: [] });
-  expect((await one.run('status')).out).toContain('After a reboot neither systemd nor muster would start the cluster');
-  expect((await one.run('status', '--check')).code).toBe(0);
+  const machine = await changedNode({ units: [] });
+  expect((await machine.run('status')).out).toContain(
+    'After a reboot neither systemd nor muster would start the cluster',
+  );
+  expect((await machine.run('status', '--check')).code).toBe(0);
 });
 
 test('without root, plan says that it cannot tell', async () => {

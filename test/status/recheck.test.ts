@@ -3,8 +3,8 @@ import { describe, expect, test } from 'vitest';
 import type { StatusDocument } from '../../src/status/for-programs.ts';
 import { node, type CliNode, type NodeOptions } from '../cli/support/node.ts';
 
-async function headlineOn(one: CliNode): Promise<StatusDocument['headline']> {
-  return (JSON.parse((await one.run('status', '--format', 'json')).out) as StatusDocument).headline;
+async function headlineOn(machine: CliNode): Promise<StatusDocument['headline']> {
+  return (JSON.parse((await machine.run('status', '--format', 'json')).out) as StatusDocument).headline;
 }
 
 function setFree({ world }: CliNode, folder: string, free: number): void {
@@ -19,80 +19,87 @@ const gone = (fact: string): Record<'why' | 'remedy', string> => ({
 describe('the cause of the last run stays until it is repaired', () => {
   test.each(['masked', 'not-found', 'bad-setting', 'error'] as const)('a unit that is %s', async loadState => {
     const file = 'version: 1\nservices: [corosync, pacemaker, app]\n';
-    const one = node({ file, units: [{ name: 'app.service', loadState }] });
-    await one.run('up');
-    expect(await headlineOn(one)).toMatchObject({ word: 'BROKEN', why: expect.stringContaining('app.service') });
+    const machine = node({ file, units: [{ name: 'app.service', loadState }] });
+    await machine.run('up');
+    expect(await headlineOn(machine)).toMatchObject({ word: 'BROKEN', why: expect.stringContaining('app.service') });
 
-    one.world.systemd.write({ name: 'app.service' });
-    one.world.systemd.daemonReload();
-    expect(await headlineOn(one)).toMatchObject({ word: 'NOT WORKING', ...gone('systemd can load app.service now') });
+    machine.world.systemd.write({ name: 'app.service' });
+    machine.world.systemd.daemonReload();
+    expect(await headlineOn(machine)).toMatchObject({
+      word: 'NOT WORKING',
+      ...gone('systemd can load app.service now'),
+    });
   });
 
   test('a service that does not pass its own ready', async () => {
-    const one = node({ file: 'version: 1\nservices: [corosync, pacemaker, { unit: pcsd, ready: { path: /x } }]\n' });
-    await one.run('up');
-    expect(await headlineOn(one)).toMatchObject({ word: 'FAILED', why: expect.stringContaining('/x') });
+    const machine = node({
+      file: 'version: 1\nservices: [corosync, pacemaker, { unit: pcsd, ready: { path: /x } }]\n',
+    });
+    await machine.run('up');
+    expect(await headlineOn(machine)).toMatchObject({ word: 'FAILED', why: expect.stringContaining('/x') });
 
-    one.world.host.files.put('/x');
-    expect(await headlineOn(one)).toMatchObject({ word: 'WORKING' });
+    machine.world.host.files.put('/x');
+    expect(await headlineOn(machine)).toMatchObject({ word: 'WORKING' });
   });
 
   test('a full disk', async () => {
-    const one = node({ daemons: { corosync: { starts: [{ ends: { exitStatus: 8 } }] } } });
-    one.world.journal = '[MAIN  ] Could not store new ring id in /var/lib/corosync/ringid_1: No space left on device';
-    for (const folder of ['/var/log', '/var/lib/pacemaker']) setFree(one, folder, 2 ** 30);
-    setFree(one, '/var/lib/corosync', 0);
-    await one.run('up');
-    expect(await headlineOn(one)).toMatchObject({ word: 'FAILED', why: expect.stringContaining('[disk-full]') });
+    const machine = node({ daemons: { corosync: { starts: [{ ends: { exitStatus: 8 } }] } } });
+    machine.world.journal =
+      '[MAIN  ] Could not store new ring id in /var/lib/corosync/ringid_1: No space left on device';
+    for (const folder of ['/var/log', '/var/lib/pacemaker']) setFree(machine, folder, 2 ** 30);
+    setFree(machine, '/var/lib/corosync', 0);
+    await machine.run('up');
+    expect(await headlineOn(machine)).toMatchObject({ word: 'FAILED', why: expect.stringContaining('[disk-full]') });
 
-    setFree(one, '/var/lib/corosync', 2 ** 30);
-    expect(await headlineOn(one)).toMatchObject(gone('there is free space now'));
+    setFree(machine, '/var/lib/corosync', 2 ** 30);
+    expect(await headlineOn(machine)).toMatchObject(gone('there is free space now'));
   });
 
   test('a full /dev/shm', async () => {
-    const one = node({ daemons: { corosync: { starts: [{ ends: { exitStatus: 8 } }] } } });
-    one.world.journal = "[QB    ] couldn't allocate file /dev/shm/qb-corosync-blackbox-data: No space left on device";
-    setFree(one, '/dev/shm', 0);
-    await one.run('up');
-    expect(await headlineOn(one)).toMatchObject({ why: expect.stringContaining('[shared-memory-full]') });
+    const machine = node({ daemons: { corosync: { starts: [{ ends: { exitStatus: 8 } }] } } });
+    machine.world.journal =
+      "[QB    ] couldn't allocate file /dev/shm/qb-corosync-blackbox-data: No space left on device";
+    setFree(machine, '/dev/shm', 0);
+    await machine.run('up');
+    expect(await headlineOn(machine)).toMatchObject({ why: expect.stringContaining('[shared-memory-full]') });
 
-    setFree(one, '/dev/shm', 2 ** 30);
-    expect(await headlineOn(one)).toMatchObject(gone('there is free space now'));
+    setFree(machine, '/dev/shm', 2 ** 30);
+    expect(await headlineOn(machine)).toMatchObject(gone('there is free space now'));
   });
 
   test('a disabled cluster', async () => {
     const identity = () => ({ host: 'n1', bootId: 'this', trigger: 'boot', pid: 1, version: '1' }) as const;
-    const one = node({ system: { identity } });
-    one.world.host.files.put('/etc/systemd/system/muster.service.d/50-enabled.conf');
-    await one.run('up');
-    expect(await headlineOn(one)).toMatchObject({ word: 'HELD', why: expect.stringContaining('disabled') });
+    const machine = node({ system: { identity } });
+    machine.world.host.files.put('/etc/systemd/system/muster.service.d/50-enabled.conf');
+    await machine.run('up');
+    expect(await headlineOn(machine)).toMatchObject({ word: 'HELD', why: expect.stringContaining('disabled') });
 
-    await one.world.systemd.enable(['corosync.service', 'pacemaker.service']);
-    expect(await headlineOn(one)).toMatchObject({ word: 'DOWN', ...gone('the cluster is enabled again') });
+    await machine.world.systemd.enable(['corosync.service', 'pacemaker.service']);
+    expect(await headlineOn(machine)).toMatchObject({ word: 'DOWN', ...gone('the cluster is enabled again') });
   });
 });
 
 test('nocluster on the kernel command line holds for the whole boot', async () => {
   const conditions = [{ type: 'ConditionKernelCommandLine', negated: true, parameter: 'nocluster' }];
-  const one = node({ cmdline: 'quiet nocluster', daemons: { corosync: { conditions } } });
-  await one.run('up');
-  expect(await headlineOn(one)).toMatchObject({ word: 'HELD', why: expect.stringContaining('nocluster') });
+  const machine = node({ cmdline: 'quiet nocluster', daemons: { corosync: { conditions } } });
+  await machine.run('up');
+  expect(await headlineOn(machine)).toMatchObject({ word: 'HELD', why: expect.stringContaining('nocluster') });
 });
 
 test('a service that did not start is not called ready because its own ready is met', async () => {
   const file = 'version: 1\nservices: [corosync, pacemaker, { unit: pcsd, ready: { path: /srv/ready } }]\n';
-  const one = node({ file, daemons: { pcsd: { starts: [{ ends: { exitStatus: 1 } }] } } });
-  await one.run('up');
-  expect(await headlineOn(one)).toMatchObject({ word: 'FAILED', why: expect.stringMatching(/^in the last run, /) });
+  const machine = node({ file, daemons: { pcsd: { starts: [{ ends: { exitStatus: 1 } }] } } });
+  await machine.run('up');
+  expect(await headlineOn(machine)).toMatchObject({ word: 'FAILED', why: expect.stringMatching(/^in the last run, /) });
 });
 
 test('a prerequisite that gives no answer now is not taken for met', async () => {
-  const one = node({ file: 'version: 1\nprerequisites: { san: { command: [/bin/probe], timeout: 5s } }\n' });
-  one.world.host.files.put('/bin/probe', { mode: 0o755 });
-  one.world.host.commands.answer(['/bin/probe'], { exitCode: 1 });
-  await one.run('up');
-  one.world.host.commands.answer(['/bin/probe'], { takes: Infinity });
-  expect(await headlineOn(one)).toMatchObject({
+  const machine = node({ file: 'version: 1\nprerequisites: { san: { command: [/bin/probe], timeout: 5s } }\n' });
+  machine.world.host.files.put('/bin/probe', { mode: 0o755 });
+  machine.world.host.commands.answer(['/bin/probe'], { exitCode: 1 });
+  await machine.run('up');
+  machine.world.host.commands.answer(['/bin/probe'], { takes: Infinity });
+  expect(await headlineOn(machine)).toMatchObject({
     word: 'LATE',
     why: expect.stringMatching(/^san gave no answer now, and was not met in the last run: /),
   });
@@ -103,31 +110,31 @@ describe('an old line in the journal is no cause', () => {
   const dying: NodeOptions['daemons'] = { pcsd: { starts: [{ ends: { exitStatus: 1 } }] } };
 
   test('of a cluster that was stopped in order', async () => {
-    const one = node();
-    await one.run('up');
-    await one.run('down');
-    one.world.journal = fenced;
-    expect(await headlineOn(one)).toMatchObject({ word: 'DOWN', why: '', remedy: 'muster up' });
+    const machine = node();
+    await machine.run('up');
+    await machine.run('down');
+    machine.world.journal = fenced;
+    expect(await headlineOn(machine)).toMatchObject({ word: 'DOWN', why: '', remedy: 'muster up' });
   });
 
   test('of a service that has failed after a run that had failed itself', async () => {
-    const one = node({ daemons: dying });
-    await one.run('up');
-    one.world.journal = fenced;
-    one.world.systemd.kill('pacemaker.service', { exitStatus: 100 });
-    expect((await headlineOn(one))?.why).not.toContain('fenced');
+    const machine = node({ daemons: dying });
+    await machine.run('up');
+    machine.world.journal = fenced;
+    machine.world.systemd.kill('pacemaker.service', { exitStatus: 100 });
+    expect((await headlineOn(machine))?.why).not.toContain('fenced');
   });
 
   test('of a stranded node whose only failed service never worked', async () => {
-    const one = node({
+    const machine = node({
       file: 'version: 1\nservices: [corosync, pacemaker, { unit: pcsd, required: false }]\n',
       daemons: dying,
     });
-    await one.run('up');
-    one.world.systemd.administrator.stop('pacemaker.service');
-    await one.world.host.clock.advance(1000);
-    one.world.journal = fenced;
-    expect(await headlineOn(one)).toMatchObject({ word: 'STRANDED', why: '' });
+    await machine.run('up');
+    machine.world.systemd.administrator.stop('pacemaker.service');
+    await machine.world.host.clock.advance(1000);
+    machine.world.journal = fenced;
+    expect(await headlineOn(machine)).toMatchObject({ word: 'STRANDED', why: '' });
   });
 });
 

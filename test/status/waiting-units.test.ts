@@ -18,16 +18,16 @@ test.each([
     line: `the boot has ended, and these start with the cluster: ${first} Daemon`,
   },
 ])('after $time ms, status names the units that wait', async ({ time, queued, units, line }) => {
-  const one = await lateBy(200_000, { enabled: [needs, afterBoot] });
-  const run = await one.begin('up');
-  await one.pass(time);
-  one.trigger = 'manual';
-  expect((await one.run('status')).out.replaceAll(/\s+/g, ' ')).toContain(line);
+  const machine = await lateBy(200_000, { enabled: [needs, afterBoot] });
+  const run = await machine.begin('up');
+  await machine.pass(time);
+  machine.trigger = 'manual';
+  expect((await machine.run('status')).out.replaceAll(/\s+/g, ' ')).toContain(line);
   const waiting = units.map(unit => ({ unit, queued }));
-  expect(JSON.parse((await one.run('status', '--format', 'json')).out)).toMatchObject({ waiting });
+  expect(JSON.parse((await machine.run('status', '--format', 'json')).out)).toMatchObject({ waiting });
 
   await run.end();
-  expect((await one.run('status')).out).not.toContain('units:');
+  expect((await machine.run('status')).out).not.toContain('units:');
 });
 
 describe('once the cluster runs', () => {

@@ -80,7 +80,7 @@ export async function missingPeers(
     const ofNode = await nodeCheck.catch(logError);
     const ofPeers = isHealthy ? undefined : await searchPeers({ votes, view }, ports, signal);
 
-    const found = [ofNode, ofPeers].filter(one => one !== undefined);
+    const found = [ofNode, ofPeers].filter(obstacle => obstacle !== undefined);
     // Probing the missing peers takes seconds, in which a booting peer often joins. If the vote count has changed
     // meanwhile, muster checks once more.
     if (!ofPeers || search === 2 || (await askVotes())?.totalVotes === votes.totalVotes) return found;
@@ -148,7 +148,7 @@ function askPeers({ votes, view, conf }: Omit<Scene, 'peers'>, ports: Ports, sig
     const { name } = own ?? node;
     const { addresses, answers } = await probe(node, { port: pcsdPort, limit: 1000 }, ports, signal);
 
-    const [last] = view?.fenced.filter(one => one.node === name).sort((a, b) => b.at - a.at) ?? [];
+    const [last] = view?.fenced.filter(fencing => fencing.node === name).sort((a, b) => b.at - a.at) ?? [];
     const isOff = last?.action === 'off' && Math.abs(now - last.at) < proofLasts && (last.isByHand || cutsPower(view));
     const isPortClosed = answers && (await isRingPortClosed(node, conf, ports, signal));
     return { name, addresses, answers, isPortClosed, isProvenOff: isOff && own?.unclean !== true && !answers };

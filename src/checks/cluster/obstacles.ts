@@ -32,7 +32,7 @@ export async function examineDisk({ units }: Running, ports: Ports, signal: Abor
   };
   const found = await within(ask(), 2 * timeout, ports.clock, signal);
   if (found === timedOut) throw new Error(`no answer within ${formatDuration(2 * timeout)}`);
-  return { ...nothing, obstacles: found.filter(one => one !== undefined) };
+  return { ...nothing, obstacles: found.filter(obstacle => obstacle !== undefined) };
 }
 
 export async function examineRemoteNode(running: Running, ports: Ports, signal: AbortSignal): Promise<Examined> {

@@ -36,7 +36,7 @@ export async function checkResourceCircles(node: NodeFacts): Promise<Finding[]> 
 
     // A prerequisite can never be met if only a cluster resource provides its mount, address or unit on this node.
     // Connecting to a server that the cluster runs may work, because a peer may already run it.
-    const here = provided.find(one => isProvidedHere(spec, one));
+    const here = provided.find(byResource => isProvidedHere(spec, byResource));
     const by = (here ?? (await providerOfServer(spec, provided, node)))?.by;
     if (!by || (here && (await systemdStarts(spec, node)))) return [];
 
@@ -163,10 +163,10 @@ export async function checkStartedWithDaemons(node: NodeFacts): Promise<Finding[
     if (state === 'inactive' || daemons.includes(unit) || behind.has(name)) return [];
     const facts = await node.unit(unit);
     const starters = [...new Set(startersOf(facts))];
-    if (starters[0] === undefined || !starters.every(each => daemons.includes(each))) return [];
+    if (starters[0] === undefined || !starters.every(starter => daemons.includes(starter))) return [];
 
     const isHeldBack =
-      [...sbds, qdevice].includes(unit) || [gateUnit, ...daemons].some(one => facts.after.includes(one));
+      [...sbds, qdevice].includes(unit) || [gateUnit, ...daemons].some(earlier => facts.after.includes(earlier));
     if (!isHeldBack && started) return [];
     if (!isHeldBack && (await hasJobAtBoot(starters, node))) return [onlyAtBoot(name, unit, starters)];
 

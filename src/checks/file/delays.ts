@@ -121,9 +121,11 @@ export function checkOptional({ config }: NodeFacts): Finding[] {
   const patient = config.prerequisites.filter(({ required, timeout }) => !required && timeout === undefined);
   const names = patient.map(({ name }) => name).filter(name => !behind.has(name));
   if (names.length === 0) return [];
-  const [s, have, one, each] = names.length === 1 ? ['', 'has', 'it', 'it'] : ['s', 'have', 'one', 'each'];
-  const message = `the optional prerequisite${s} ${joinNames(names, mostNamed)} ${have} no timeout. If ${one} is not met, the cluster starts only at the deadline, after ${formatDuration(config.deadline)}`;
-  return [{ code: 'no-timeout', severity: 'note', message, remedy: `give ${each} a limit, for example timeout: 1min` }];
+  const [s, have, subject, object] = names.length === 1 ? ['', 'has', 'it', 'it'] : ['s', 'have', 'one', 'each'];
+  const message = `the optional prerequisite${s} ${joinNames(names, mostNamed)} ${have} no timeout. If ${subject} is not met, the cluster starts only at the deadline, after ${formatDuration(config.deadline)}`;
+  return [
+    { code: 'no-timeout', severity: 'note', message, remedy: `give ${object} a limit, for example timeout: 1min` },
+  ];
 }
 
 /** Reports a `timeout` on a required prerequisite, because people write it for "then start without it". */
@@ -132,9 +134,9 @@ export function checkRequiredTimeouts({ config }: NodeFacts): Finding[] {
   const timed = config.prerequisites.filter(({ required, timeout }) => required && timeout !== undefined);
   const names = timed.map(({ name }) => name).filter(name => !behind.has(name));
   if (names.length === 0) return [];
-  const [are, it] = names.length === 1 ? ['is', 'it'] : ['are', 'them'];
-  const message = `${joinNames(names, mostNamed)} ${are} required, so a boot waits for ${it} without a limit. The timeout ends only one attempt, or a run by hand`;
-  const remedy = `to start the cluster without ${it} after the timeout, add \`required: false\`; otherwise remove \`timeout\``;
+  const [are, pronoun] = names.length === 1 ? ['is', 'it'] : ['are', 'them'];
+  const message = `${joinNames(names, mostNamed)} ${are} required, so a boot waits for ${pronoun} without a limit. The timeout ends only one attempt, or a run by hand`;
+  const remedy = `to start the cluster without ${pronoun} after the timeout, add \`required: false\`; otherwise remove \`timeout\``;
   return [{ code: 'still-required', severity: 'note', message, remedy }];
 }
 

@@ -20,7 +20,7 @@ export async function checkNeededByDaemons(node: NodeFacts): Promise<Finding[]> 
 
 function requiredUnits(needed: ReadonlySet<string>, node: NodeFacts): Promise<Finding[]> {
   const awaited = prerequisiteUnits(node.config).filter(
-    one => needed.has(one.unit) && one.prerequisite.required && !one.alternative,
+    entry => needed.has(entry.unit) && entry.prerequisite.required && !entry.alternative,
   );
   return collect(awaited, async ({ unit, prerequisite }) =>
     isUp(await node.unit(unit)) ? [] : [neededBy(prerequisite.name, `a cluster daemon requires ${unit}`)],

@@ -97,14 +97,14 @@ function isOperator(words: readonly string[], index: number): boolean {
   if (!operator.test(word)) return false;
 
   const before = words.slice(0, index).map(nameOf);
-  const follows = (pattern: RegExp) => before.some(each => pattern.test(each));
+  const follows = (pattern: RegExp) => before.some(argument => pattern.test(argument));
   if (follows(/^(expr|tr)$/) || (word === ';' && follows(/^find$/))) return false;
   if (/^[<>]$/.test(word) && follows(/^(test|\[|dpkg)$/)) return words[index + 1] === '/dev/null';
   // The sign may be a separator, as in `cut -d "|"`, or the pattern of grep.
   const last = before.at(-1) ?? '';
   if (follows(/^([gm]?awk|cut|sort|psql|column|paste|join)$/) && /^(-[Fdts]|--delimiter|--\w*-?separator)$/.test(last))
     return false;
-  return !/^[efz]?grep$/.test(before.findLast(each => !each.startsWith('-')) ?? '');
+  return !/^[efz]?grep$/.test(before.findLast(argument => !argument.startsWith('-')) ?? '');
 }
 
 /** Finds a variable or a placeholder in an argument that no shell reads. */
@@ -121,7 +121,7 @@ function unfilled(words: readonly string[]): Habit | undefined {
       /^--?\w*(format|fmt|printf|template)/.test(own[index - 1] ?? '') || /^--?\w*(format|fmt)=/.test(word);
     const what = unfilledIn(word, { isScript, isForeign: isFormat || (speaker !== -1 && index > speaker) });
     if (what === undefined) continue;
-    const needsOnlyShell = what === 'a variable' && words.every(each => !/\$\{?(?!HOME\b|PATH\b)\w/.test(each));
+    const needsOnlyShell = what === 'a variable' && words.every(argument => !/\$\{?(?!HOME\b|PATH\b)\w/.test(argument));
     return { what, word, meant: needsOnlyShell ? ['sh', '-c', lineOf(words)] : undefined };
   }
   return undefined;

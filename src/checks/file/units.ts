@@ -51,7 +51,9 @@ export async function startedLater({ files }: NodeFacts): Promise<string[]> {
 }
 
 export function checkServiceUnits(node: NodeFacts): Promise<Finding[]> {
-  return collect(node.config.services, async one => notLoaded(await node.unit(one.unit), 'a service', one.required));
+  return collect(node.config.services, async service =>
+    notLoaded(await node.unit(service.unit), 'a service', service.required),
+  );
 }
 
 export function notLoaded(facts: UnitFacts, role: string, needed: boolean): Finding[] {

@@ -19,10 +19,10 @@ export async function checkUnlistedDaemons(node: NodeFacts): Promise<Outcome> {
   if (unlisted.length === 0) return passed;
 
   const names = joinNames(unlisted);
-  const [is, it] = unlisted.length === 1 ? ['is', 'it'] : ['are', 'them'];
-  const message = `${names} ${is} enabled, but \`services\` leaves ${it} out, so muster neither verifies nor stops ${it}`;
-  const disable = `if this node must not run ${it}: systemctl disable ${shellLine(unlisted)}`;
-  const add = `add ${it} to \`services\`; a unit that the cluster must wait for belongs under \`prerequisites\``;
+  const [is, pronoun] = unlisted.length === 1 ? ['is', 'it'] : ['are', 'them'];
+  const message = `${names} ${is} enabled, but \`services\` leaves ${pronoun} out, so muster neither verifies nor stops ${pronoun}`;
+  const disable = `if this node must not run ${pronoun}: systemctl disable ${shellLine(unlisted)}`;
+  const add = `add ${pronoun} to \`services\`; a unit that the cluster must wait for belongs under \`prerequisites\``;
   const remedy = mixesRoles([...node.services, ...unlisted]) ? chooseRole : `${add}; ${disable}`;
   return cannotKnowEffect({ code: 'daemon-unlisted', severity: 'error', message, remedy });
 }

@@ -72,7 +72,8 @@ async function isLinkedForEarlierMuster(unit: string, { files }: NodeFacts): Pro
 async function describeWay(way: readonly string[], node: NodeFacts): Promise<string> {
   const [daemon = '', unit = ''] = [way[0], way.at(-1)];
   const facts = await node.unit(unit);
-  const target = facts.unitFileState === 'enabled' ? undefined : startersOf(facts).find(one => reachedAtBoot.test(one));
+  const target =
+    facts.unitFileState === 'enabled' ? undefined : startersOf(facts).find(starter => reachedAtBoot.test(starter));
   const start = target ? `${unit} is not enabled, but ${target} pulls it in` : `${unit} is enabled`;
   if (way.length === 1) return start;
 

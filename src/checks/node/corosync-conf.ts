@@ -74,8 +74,8 @@ export async function checkRingLoopback({ services, files }: NodeFacts): Promise
   const nodes = clusterNodes((await readCorosyncConf(files)) ?? '');
   const addresses = nodes.flatMap(member =>
     member.addresses
-      .filter(each => isLoopback(each) || each.toLowerCase() === 'localhost')
-      .map(each => `${each} (${member.name})`),
+      .filter(address => isLoopback(address) || address.toLowerCase() === 'localhost')
+      .map(address => `${address} (${member.name})`),
   );
   if (addresses.length > 0) {
     const message = `corosync.conf has the ring address ${shortList(addresses)}, which no other node can reach. This looks like the sample file of the package`;

@@ -50,7 +50,7 @@ function lateJoinFindings(config: Config, cib: Cib): Finding[] {
   // prerequisite. It assumes that an administrator who raised `dc-deadtime` to at least muster's deadline accepts that
   // wait.
   const isWeighed = cib.options.has('dc-deadtime') && deadTime >= config.deadline + stagger;
-  const limits = planRun(config).prerequisites.filter(one => !one.implicit && !behind.has(one.name));
+  const limits = planRun(config).prerequisites.filter(entry => !entry.implicit && !behind.has(entry.name));
   const planned = Math.max(0, ...limits.map(({ latest }) => latest));
   const limited = followPeers && !isAnyRequired ? Math.min(planned, safeDelay(cib)) : planned;
   const longest = (isWeighed || !isAnyRequired ? limited : Infinity) + stagger;
@@ -146,7 +146,7 @@ export async function checkSbdQuorum(node: NodeFacts): Promise<Finding[]> {
   // pacemaker exits permanently if its stonith-watchdog-timeout is shorter than sbd's watchdog timeout, so the advice
   // raises that property first. An unset or negative value can stay.
   const options = (await node.cib())?.options;
-  const name = ['fencing-watchdog-timeout', 'stonith-watchdog-timeout'].find(each => options?.has(each)) ?? '';
+  const name = ['fencing-watchdog-timeout', 'stonith-watchdog-timeout'].find(option => options?.has(option)) ?? '';
   const isShort = (pacemakerTime(options?.get(name) ?? '') || Infinity) < 2 * enough * 1000;
   const raiseFirst = isShort ? `first run: crm_attribute --name ${shellQuote(name)} --update ${2 * enough}; then ` : '';
 

@@ -40,7 +40,9 @@ const fixPacemakerError =
 const pacemakerSays = (pattern: RegExp): Find => logged(pacemaker, pattern);
 
 function exited(unit: string, status: number, note = ''): Find {
-  return culpritIs(each => each.unit === unit && each.exitStatus === status && `exited with status ${status}${note}`);
+  return culpritIs(
+    candidate => candidate.unit === unit && candidate.exitStatus === status && `exited with status ${status}${note}`,
+  );
 }
 
 /**

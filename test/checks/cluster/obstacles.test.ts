@@ -18,27 +18,27 @@ const dangerous = /unblock|--confirm|cancel_wait_for_all|quorumtool -e/;
 type Peer = 'refused' | 'silent';
 
 function among(peers: readonly Peer[], cluster: NodeOptions['cluster'] = waiting): CliNode {
-  const one = node({
+  const machine = node({
     cluster: { ...cluster, joins: 0 },
     daemons: { corosync: active, pacemaker: active, pcsd: active },
   });
-  const { files, network } = one.world.host;
+  const { files, network } = machine.world.host;
   files.put('/etc/corosync/corosync.conf', { text: corosyncConf(peers.length + 1) });
   peers.forEach((peer, index) => network.set(`10.77.0.${12 + index}:2224`, peer));
-  return one;
+  return machine;
 }
 
-function pacemakerSays(one: CliNode, { options = '', nodes = '', more = '' }): void {
+function pacemakerSays(machine: CliNode, { options = '', nodes = '', more = '' }): void {
   const summary = `<summary><current_dc present="true" name="n1"/><cluster_options stonith-enabled="true" ${options}/></summary>`;
   const stdout = `<pacemaker-result>${summary}<nodes><node name="n1" id="1" online="true"/>${nodes}</nodes>${more}</pacemaker-result>`;
-  one.world.host.commands.answer(crmMonCommand, { stdout });
+  machine.world.host.commands.answer(crmMonCommand, { stdout });
 }
 
 function fencing(
-  one: CliNode,
+  machine: CliNode,
   { targets = ['n2'], actions = ['off'], status = 'success', age = 0, nodes = '', agent = 'fence_ipmilan' },
 ): void {
-  const at = (index: number) => new Date(one.world.host.clock.wallTime().getTime() - age + index).toISOString();
+  const at = (index: number) => new Date(machine.world.host.clock.wallTime().getTime() - age + index).toISOString();
   const events = targets.flatMap(target =>
     actions.map(
       (action, index) =>
@@ -46,11 +46,11 @@ function fencing(
     ),
   );
   const device = `<resources><resource id="fence" resource_agent="stonith:${agent}" role="Stopped"/></resources>`;
-  pacemakerSays(one, { nodes, more: `${device}<fence_history>${events.join('')}</fence_history>` });
+  pacemakerSays(machine, { nodes, more: `${device}<fence_history>${events.join('')}</fence_history>` });
 }
 
-async function status(one: CliNode): Promise<StatusDocument> {
-  return JSON.parse((await one.run('status', '--format', 'json')).out) as StatusDocument;
+async function status(machine: CliNode): Promise<StatusDocument> {
+  return JSON.parse((await machine.run('status', '--format', 'json')).out) as StatusDocument;
 }
 
 test.each([
@@ -59,17 +59,17 @@ test.each([
 ] as const)(
   'a peer that is %s: the first line and the advice say it, and the outcome stays',
   async (peer, effect, step) => {
-    const one = among([peer]);
-    const { code, out } = await one.run('up');
+    const machine = among([peer]);
+    const { code, out } = await machine.run('up');
     expect(code).toBe(0);
-    for (const text of [out, (await one.run('report')).out, (await one.run('status')).out]) {
+    for (const text of [out, (await machine.run('report')).out, (await machine.run('status')).out]) {
       expect(text.split('\n')[0]).toMatch(new RegExp(`^READY .*on n1, but ${effect}`));
       expect(text).not.toMatch(dangerous);
     }
-    const { outcome, advice } = JSON.parse((await one.run('report', '--format', 'json')).out) as Report;
+    const { outcome, advice } = JSON.parse((await machine.run('report', '--format', 'json')).out) as Report;
     expect([outcome, advice]).toEqual(['ready', expect.stringContaining(step)]);
-    Object.assign(one.world.cluster, { quorate: true, members: 2 });
-    expect((await status(one)).headline).toEqual({
+    Object.assign(machine.world.cluster, { quorate: true, members: 2 });
+    expect((await status(machine)).headline).toEqual({
       word: 'READY',
       message: 'every service works',
       steps: [],
@@ -80,9 +80,9 @@ test.each([
 );
 
 test('a peer that joins while muster looks for it is no obstacle', async () => {
-  const one = among(['silent']);
-  one.world.host.clock.schedule(500, () => Object.assign(one.world.cluster, { quorate: true, members: 2 }));
-  expect((await one.run('up')).out).toMatch(/^READY .*: every service works/);
+  const machine = among(['silent']);
+  machine.world.host.clock.schedule(500, () => Object.assign(machine.world.cluster, { quorate: true, members: 2 }));
+  expect((await machine.run('up')).out).toMatch(/^READY .*: every service works/);
 });
 
 describe('muster advises to continue without a peer', () => {
@@ -96,9 +96,9 @@ describe('muster advises to continue without a peer', () => {
     ['was lost again since', ['silent'], { nodes: '<node name="n2" id="2" unclean="true"/>' }],
     ['is not the only one', ['silent', 'silent'], {}],
   ])('not if that %s', async (_, peers, event) => {
-    const one = among(peers);
-    fencing(one, event);
-    const { obstacles } = await status(one);
+    const machine = among(peers);
+    fencing(machine, event);
+    const { obstacles } = await status(machine);
     expect(obstacles).toHaveLength(1);
     expect(obstacles[0]?.remedy).not.toMatch(dangerous);
   });
@@ -107,9 +107,9 @@ describe('muster advises to continue without a peer', () => {
     [['silent'], 1, ': pcs quorum unblock'],
     [['silent', 'silent'], 2, ': pcs quorum unblock && corosync-quorumtool -e 1'],
   ])('if all of %j were switched off', async (peers, quorum, steps) => {
-    const one = among(peers, { ...waiting, quorum });
-    fencing(one, { targets: ['n2', 'n3'] });
-    expect((await status(one)).obstacles[0]?.remedy).toContain(`${steps}; the next boot waits again`);
+    const machine = among(peers, { ...waiting, quorum });
+    fencing(machine, { targets: ['n2', 'n3'] });
+    expect((await status(machine)).obstacles[0]?.remedy).toContain(`${steps}; the next boot waits again`);
   });
 });
 
@@ -142,9 +142,9 @@ test.each<[string, Peer[], NodeOptions['cluster'], Parameters<typeof pacemakerSa
     ['peer-unclean'],
   ],
 ])('%s', async (...[, peers, cluster, says, level, codes]) => {
-  const one = among(peers, cluster);
-  pacemakerSays(one, says);
-  const { health, obstacles } = await status(one);
+  const machine = among(peers, cluster);
+  pacemakerSays(machine, says);
+  const { health, obstacles } = await status(machine);
   expect([health, obstacles.map(({ code }) => code)]).toEqual([level, codes]);
 });
 
@@ -154,54 +154,54 @@ test.each([
   ['on', 'n1', 'OK', ': every service works'],
   ['reboot', 'n3', 'OK', ': every service works'],
 ])('a pending %s of %s while n1 and n2 are online is %s', async (...[action, target, level, words]) => {
-  const one = among(['refused'], { members: 2 });
+  const machine = among(['refused'], { members: 2 });
   const nodes = '<node name="n2" id="2" online="true"/><node name="n3" id="3"/>';
-  fencing(one, { targets: [target], actions: [action], status: 'pending', nodes });
-  const { code, out } = await one.run('up');
+  fencing(machine, { targets: [target], actions: [action], status: 'pending', nodes });
+  const { code, out } = await machine.run('up');
   expect(out).toMatch(new RegExp(`^READY .*on n1${words}`));
-  expect([code, (await status(one)).health]).toEqual([0, level]);
+  expect([code, (await status(machine)).health]).toEqual([0, level]);
 });
 
 test('the name of a peer leads to this node itself', async () => {
-  const one = among(['silent']);
-  const { files, network } = one.world.host;
+  const machine = among(['silent']);
+  const { files, network } = machine.world.host;
   files.put('/etc/corosync/corosync.conf', { text: corosyncConf(2).replace('10.77.0.12', 'n2') });
   network.setName('n2', ['127.0.1.1']);
   network.set('127.0.1.1:2224', 'refused');
-  expect((await status(one)).obstacles[0]?.message).toContain('the ring address of n2 is 127.0.1.1 here');
+  expect((await status(machine)).obstacles[0]?.message).toContain('the ring address of n2 is 127.0.1.1 here');
 });
 
 test('a corosync that dies while muster looks for the peer fails the run', async () => {
-  const one = among(['silent']);
-  one.world.host.clock.schedule(500, () => one.world.systemd.kill('corosync.service', { signal: 9 }));
-  expect((await one.run('up')).out).toMatch(/^FAILED /);
+  const machine = among(['silent']);
+  machine.world.host.clock.schedule(500, () => machine.world.systemd.kill('corosync.service', { signal: 9 }));
+  expect((await machine.run('up')).out).toMatch(/^FAILED /);
 });
 
 test.each(['up', 'status'])('%s runs crm_mon once on a healthy cluster', async verb => {
-  const one = among(['refused'], { members: 2 });
-  await one.run(verb);
-  expect(one.world.host.commands.calls.filter(call => call.startsWith('crm_mon'))).toHaveLength(1);
+  const machine = among(['refused'], { members: 2 });
+  await machine.run(verb);
+  expect(machine.world.host.commands.calls.filter(call => call.startsWith('crm_mon'))).toHaveLength(1);
 });
 
 test.each([
   ['refused', 'Its cluster is stopped, or it uses another port'],
   ['silent', 'corosync gets no packets from there'],
 ] as const)('a peer that answers, and whose ring port is %s', async (port, words) => {
-  const one = among(['refused']);
-  one.world.host.network.setUdp('10.77.0.12:5405', port);
-  expect((await status(one)).obstacles[0]?.message).toContain(words);
+  const machine = among(['refused']);
+  machine.world.host.network.setUdp('10.77.0.12:5405', port);
+  expect((await status(machine)).obstacles[0]?.message).toContain(words);
 });
 
 test('peers without IDs are no reason to lower the expected votes', async () => {
-  const one = among(['silent', 'silent'], { quorate: false, quorum: 2 });
-  one.world.host.files.put('/etc/corosync/corosync.conf', { text: corosyncConf(3).replaceAll(/nodeid: \d/g, '') });
-  expect((await status(one)).obstacles.map(({ code }) => code)).toEqual(['peer-silent']);
+  const machine = among(['silent', 'silent'], { quorate: false, quorum: 2 });
+  machine.world.host.files.put('/etc/corosync/corosync.conf', { text: corosyncConf(3).replaceAll(/nodeid: \d/g, '') });
+  expect((await status(machine)).obstacles.map(({ code }) => code)).toEqual(['peer-silent']);
 });
 
 test('a missing peer is reported although crm_mon does not answer', async () => {
-  const one = among(['silent']);
-  one.world.host.commands.answer(crmMonCommand, { exitCode: 102 });
-  expect((await status(one)).obstacles.map(({ code }) => code)).toEqual(['peer-silent']);
+  const machine = among(['silent']);
+  machine.world.host.commands.answer(crmMonCommand, { exitCode: 102 });
+  expect((await status(machine)).obstacles.map(({ code }) => code)).toEqual(['peer-silent']);
 });
 
 function obstaclesOn({ world }: CliNode, daemon: string): Promise<Obstacle[]> {
@@ -226,14 +226,14 @@ test.each([
 
 describe('the configuration of pacemaker', () => {
   function withEpochs(log: string, saved: number | undefined, live: number): CliNode {
-    const one = among([], {});
-    const { files, commands } = one.world.host;
+    const machine = among([], {});
+    const { files, commands } = machine.world.host;
     const cib = (epoch: number): string => `<cib admin_epoch="0" epoch="${epoch}" num_updates="0"/>`;
-    one.world.journal = log;
+    machine.world.journal = log;
     if (saved === undefined) void files.remove(cibPath);
     else files.put(cibPath, { text: cib(saved) });
     commands.answer(['cibadmin', '--query', '--xpath', '/cib', '--no-children'], { stdout: cib(live) });
-    return one;
+    return machine;
   }
 
   const disabled = 'error: Disabling disk writes after write failure';
@@ -257,37 +257,37 @@ describe('the configuration of pacemaker', () => {
   });
 
   test('is left out if its file system hangs', async () => {
-    const one = withEpochs(disabled, 9, 12);
-    Object.assign(one.world.ports.files, { space: () => new Promise(() => undefined) });
-    expect(await obstaclesOn(one, 'pacemaker')).toEqual([]);
+    const machine = withEpochs(disabled, 9, 12);
+    Object.assign(machine.world.ports.files, { space: () => new Promise(() => undefined) });
+    expect(await obstaclesOn(machine, 'pacemaker')).toEqual([]);
   });
 
   test('is not reported beside the full disk that is its cause', async () => {
-    const one = withEpochs(disabled, 9, 12);
-    one.world.host.files.setSpace('/var/lib/pacemaker', { free: 0, size: 2 ** 30, hasInodes: true });
-    expect(await obstaclesOn(one, 'pacemaker')).toMatchObject([{ code: 'disk-full' }]);
+    const machine = withEpochs(disabled, 9, 12);
+    machine.world.host.files.setSpace('/var/lib/pacemaker', { free: 0, size: 2 ** 30, hasInodes: true });
+    expect(await obstaclesOn(machine, 'pacemaker')).toMatchObject([{ code: 'disk-full' }]);
   });
 });
 
 describe('a resource that has failed everywhere', () => {
-  function withFailure(one: CliNode): CliNode {
+  function withFailure(machine: CliNode): CliNode {
     const cluster = {
       resources: service('app'),
       shown: stopped('app'),
       besides: failures('app_start_0', ['n1', 'n2']),
     };
-    const { commands } = one.world.host;
+    const { commands } = machine.world.host;
     commands.answer(crmMonCommand, { stdout: crmMonOf(cluster) });
     commands.answer(['cibadmin', '--query'], { stdout: cibOf(cluster) });
     commands.answer(['crmadmin', '--status', 'n1'], { stdout: 'S_IDLE' });
-    return one;
+    return machine;
   }
 
   test('gets the command of crmsh on a node without pcs', async () => {
-    const one = withFailure(among(['refused'], { members: 2 }));
-    await one.world.host.files.remove('/usr/sbin/pcs');
-    one.world.host.files.put('/usr/sbin/crm');
-    expect((await status(one)).obstacles).toMatchObject([
+    const machine = withFailure(among(['refused'], { members: 2 }));
+    await machine.world.host.files.remove('/usr/sbin/pcs');
+    machine.world.host.files.put('/usr/sbin/crm');
+    expect((await status(machine)).obstacles).toMatchObject([
       { command: 'crm resource cleanup app', remedy: expect.stringMatching(/: crm resource cleanup app$/) },
     ]);
   });

@@ -5,9 +5,9 @@ import { node } from '../../cli/support/node.ts';
 import { factsWith } from '../support/looked.ts';
 
 async function warningsWith(path: string): Promise<string[]> {
-  const one = node({ file: 'version: 1\n' });
-  one.world.host.files.put(`/etc/muster/${path}`, { text: 'prerequisites: [iscsid]\n' });
-  const { findings } = JSON.parse((await one.run('check', '--format', 'json')).out) as {
+  const machine = node({ file: 'version: 1\n' });
+  machine.world.host.files.put(`/etc/muster/${path}`, { text: 'prerequisites: [iscsid]\n' });
+  const { findings } = JSON.parse((await machine.run('check', '--format', 'json')).out) as {
     findings: { code: string; remedy: string }[];
   };
   return findings.flatMap(({ code, remedy }) => (code === 'file-ignored' ? remedy : []));

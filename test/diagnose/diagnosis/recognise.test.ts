@@ -206,8 +206,8 @@ describe("pacemaker's words on the CIB", () => {
   const noDc = read({ suite: 'bookworm', name: 'no-dc' });
   const withLog = (...lines: readonly string[]) => ({
     ...noDc,
-    units: noDc.units.map(each =>
-      each.unit === 'pacemaker.service' ? { ...each, log: [...lines, ...each.log] } : each,
+    units: noDc.units.map(candidate =>
+      candidate.unit === 'pacemaker.service' ? { ...candidate, log: [...lines, ...candidate.log] } : candidate,
     ),
   });
 

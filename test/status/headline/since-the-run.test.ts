@@ -99,8 +99,8 @@ describe('an obstacle', () => {
 
 /** Returns the report of a run that went on without an optional service. */
 function without(name: string): Report {
-  const services = ready.services.map(one =>
-    one.unit === `${name}.service` ? { ...one, state: 'failed' as const } : one,
+  const services = ready.services.map(service =>
+    service.unit === `${name}.service` ? { ...service, state: 'failed' as const } : service,
   );
   return { ...ready, outcome: 'degraded', services, reason: `${name} did not start`, advice: 'see its log' };
 }

@@ -6,8 +6,8 @@ import { configFile, node, type CliNode, type NodeOptions } from '../../cli/supp
 const needs = (fields: string) => `version: 1\nprerequisites: { data: { path: "/srv/a|b", timeout: 5s, ${fields} } }\n`;
 const hold = 'version: 1\nrejoin: { afterUncleanShutdown: hold }\n';
 
-type Step = (one: CliNode) => unknown;
-const up: Step = one => one.run('up');
+type Step = (machine: CliNode) => unknown;
+const up: Step = machine => machine.run('up');
 const stop =
   (unit: string): Step =>
   async ({ world }) => {
@@ -27,9 +27,9 @@ const fill: Step = ({ world }) =>
   world.host.files.setSpace('/var/lib/pacemaker', { free: 2 ** 30, size: 2 ** 31, hasInodes: false });
 
 async function after(options: NodeOptions, steps: readonly Step[]): Promise<CliNode> {
-  const one = node(options);
-  for (const step of steps) await step(one);
-  return one;
+  const machine = node(options);
+  for (const step of steps) await step(machine);
+  return machine;
 }
 
 describe('the check and the metric', () => {
@@ -60,14 +60,14 @@ describe('the check and the metric', () => {
     ['CRITICAL - NO RUN', 2, {}, []],
     ['CRITICAL - READY, but this node waits', 2, { cluster: { quorate: false } }, [up]],
   ])('%s', async (line, level, options, steps) => {
-    const one = await after(options, steps);
-    const { code, out, err } = await one.run('status', '--check');
+    const machine = await after(options, steps);
+    const { code, out, err } = await machine.run('status', '--check');
     expect(out).toContain(`MUSTER ${line}`);
     expect(out).toMatch(/^[^|\n]+\n$/);
     expect([code, err]).toEqual([level, '']);
-    const metrics = await one.run('status', '--format', 'prometheus');
+    const metrics = await machine.run('status', '--format', 'prometheus');
     expect(metrics.out).toContain(`\nmuster_node_health ${level}\n`);
-    expect([metrics.code, (await one.run('status')).code]).toEqual([0, 0]);
+    expect([metrics.code, (await machine.run('status')).code]).toEqual([0, 0]);
   });
 
   const active = { initially: 'active' } as const;
@@ -92,10 +92,10 @@ describe('the check and the metric', () => {
   });
 
   test('a first attempt that waits is a warning', async () => {
-    const one = node({ file: needs('') });
-    const running = await one.begin('up');
-    await one.world.host.clock.advance(2000);
-    expect((await one.run('status', '--check')).out).toMatch(/^MUSTER WARNING - IN PROGRESS: waiting for data/);
+    const machine = node({ file: needs('') });
+    const running = await machine.begin('up');
+    await machine.world.host.clock.advance(2000);
+    expect((await machine.run('status', '--check')).out).toMatch(/^MUSTER WARNING - IN PROGRESS: waiting for data/);
     await running.end();
   });
 });

@@ -170,7 +170,9 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
 
   it('does not call a node broken for what a degraded run went on without', () => {
     const report = reportOf(runs.goodBoot());
-    const services = report.services.map(one => (one.unit === pcsd ? { ...one, state: 'failed' as const } : one));
+    const services = report.services.map(service =>
+      service.unit === pcsd ? { ...service, state: 'failed' as const } : service,
+    );
     const up = daemons.map(daemon => ({ ...daemon, active: 'active', ready: true }));
     const now = up.map(daemon => (daemon.unit === pcsd ? { ...daemon, active: 'failed', ready: undefined } : daemon));
     const degraded = { ...report, outcome: 'degraded' as const, services };
@@ -180,7 +182,11 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
 
   it('takes a oneshot that has done its work for one that works', () => {
     const report = reportOf(runs.goodBoot());
-    const now = daemons.map(one => ({ ...one, active: one.unit === pcsd ? 'inactive' : 'active', ready: undefined }));
+    const now = daemons.map(daemon => ({
+      ...daemon,
+      active: daemon.unit === pcsd ? 'inactive' : 'active',
+      ready: undefined,
+    }));
     expect(status({ report, daemons: now, finished: [pcsd] })).toMatch(/^\nREADY on alpha: /);
     expect(status({ report, daemons: now })).toMatch(/^\nNOT WORKING on alpha: pcsd/);
   });
@@ -234,10 +240,10 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
     ['corosync without a pacemaker that failed', 'active', 'failed', 'STRANDED: corosync runs without pacemaker'],
     ['pacemaker without corosync', 'failed', 'active', 'NO COROSYNC: pacemaker runs without corosync'],
   ])('begins with %s, and says what to do', (_, corosync, pacemaker, first) => {
-    const [one, two] = daemons as [LiveDaemon, LiveDaemon];
+    const [one, second] = daemons as [LiveDaemon, LiveDaemon];
     const now = [
       { ...one, active: corosync },
-      { ...two, active: pacemaker },
+      { ...second, active: pacemaker },
     ];
     const lines = status({ report: reportOf(runs.goodBoot()), daemons: now })
       .trim()
@@ -253,18 +259,18 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
     ['a pacemaker that is being started', 'active', 'activating'],
     ['a pacemaker that is being stopped', 'active', 'deactivating'],
   ])('calls nobody stranded where %s is there', (_, corosync, pacemaker) => {
-    const [one, two] = daemons as [LiveDaemon, LiveDaemon];
+    const [first, second] = daemons as [LiveDaemon, LiveDaemon];
     const now = [
-      { ...one, active: corosync },
-      { ...two, active: pacemaker },
+      { ...first, active: corosync },
+      { ...second, active: pacemaker },
     ];
     expect(status({ report: reportOf(runs.goodBoot()), daemons: now })).toMatch(/^\nNOT WORKING on alpha: /);
   });
 
   it('tells a run that is between the two from a node that is stranded', () => {
-    const [one, two] = daemons as [LiveDaemon, LiveDaemon];
+    const [first, second] = daemons as [LiveDaemon, LiveDaemon];
     const report = reportOf(runs.goodBoot().filter(({ at }) => at < 5521));
-    const now = [one, { ...two, active: 'inactive', ready: undefined, detail: '' }];
+    const now = [first, { ...second, active: 'inactive', ready: undefined, detail: '' }];
     expect(status({ report, running: { pid: 412, sinceWritten: 0 }, daemons: now })).toMatch(
       /^\nIN BETWEEN: corosync is running, pacemaker is not yet\nin progress for /,
     );

@@ -85,7 +85,7 @@ async function isOnClusterDisk({ source }: Mount, node: NodeFacts): Promise<bool
       realDevices,
     ),
   );
-  return ofResources.includes(device) || provided.some(each => isBelow(device, each));
+  return ofResources.includes(device) || provided.some(byResource => isBelow(device, byResource));
 }
 
 async function readHosts(mount: Mount, node: NodeFacts): Promise<ClusterHosts> {

@@ -17,7 +17,11 @@ export function shownChoices(view: CrmView, resources: readonly WholeResource[],
   const ofPeers = view.nodes
     .filter(peer => peer.name !== node && isInStandby(peer))
     .map(({ name }): Choice => ({ code: 'peer-standby', message: `${name} is in standby` }));
-  return [...bansFrom(node, view, services), ...ofPeers, ...services.flatMap(one => switchedOff(one, view) ?? [])];
+  return [
+    ...bansFrom(node, view, services),
+    ...ofPeers,
+    ...services.flatMap(resource => switchedOff(resource, view) ?? []),
+  ];
 }
 
 function bansFrom(node: string | undefined, view: CrmView, services: readonly WholeResource[]): Choice[] {
@@ -39,7 +43,9 @@ function switchedOff({ id, isDisabled, instances }: WholeResource, view: CrmView
 
 /** Returns the choices that only the CIB shows. */
 export function configuredChoices(scene: Scene): Choice[] {
-  const waiting = scene.resources.filter(one => (one.runsNowhere && !one.isDisabled) || lacksPrimary(one));
+  const waiting = scene.resources.filter(
+    resource => (resource.runsNowhere && !resource.isDisabled) || lacksPrimary(resource),
+  );
   return waiting.flatMap((resource): Choice[] => {
     const { id, runsNowhere } = resource;
     const [need] = missingTickets(resource, scene);

@@ -83,7 +83,7 @@ function showsProblem(view: CrmView, node: string): boolean {
 
 function idsOfOutages(view: CrmView): string {
   const resources = wholeResources(view);
-  const impaired = resources.filter(one => lacksPrimary(one) || stuckOn(one).length > 0);
+  const impaired = resources.filter(resource => lacksPrimary(resource) || stuckOn(resource).length > 0);
   return [...stoppedOf(resources, view), ...impaired].map(({ id }) => id).join();
 }
 
@@ -98,6 +98,6 @@ async function askMissingUnits(resources: readonly WholeResource[], { systemd }:
   const states = await systemd.list(wanted.map(({ unit }) => unit));
   const missing = states.filter(({ loadState }) => loadState !== 'loaded');
   return new Map(
-    wanted.flatMap(({ id, unit }) => missing.filter(({ name }) => name === unit).map(one => [id, one] as const)),
+    wanted.flatMap(({ id, unit }) => missing.filter(({ name }) => name === unit).map(state => [id, state] as const)),
   );
 }

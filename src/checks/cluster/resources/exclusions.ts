@@ -49,12 +49,14 @@ export function isLasting(exclusion: Exclusion | undefined): boolean {
 /** Returns the failure after which Pacemaker does not try the resource on this node again. */
 export function barringFailure(resource: WholeResource, host: CrmNode, scene: Scene): Failure | undefined {
   const node = host.name;
-  const failures = factsOf(resource, scene.failures).filter(one => one.node === node);
+  const failures = factsOf(resource, scene.failures).filter(failure => failure.node === node);
   const isStartFatal = pacemakerFlag(scene.cib.options.get('start-failure-is-fatal') ?? '') !== false;
   const fatal = failures.find(({ action, isHard }) => isHard || (action === 'start' && isStartFatal));
   if (fatal) return fatal;
 
-  const reached = factsOf(resource, scene.failCounts).find(one => one.node === node && one.isAtThreshold);
+  const reached = factsOf(resource, scene.failCounts).find(
+    failCount => failCount.node === node && failCount.isAtThreshold,
+  );
   if (reached === undefined) return host.standby_onfail ? failures[0] : undefined;
   const reason = `its fail count of ${describeCount(reached)} has reached migration-threshold`;
   const [last] = failures;
@@ -114,12 +116,12 @@ function byColocation(resource: WholeResource, node: string, scene: Scene): Excl
     return here.some(({ role, replica }) => wanted === 'any' || replica !== undefined || roleOf(role) === wanted);
   };
 
-  const partners = primariesOf(resource, scene).filter(([one, need]) => need.needsSameNode && !one.runsNowhere);
-  const [partner] = partners.find(([one, need]) => !runsHere(one, need.role)) ?? [];
+  const partners = primariesOf(resource, scene).filter(([other, need]) => need.needsSameNode && !other.runsNowhere);
+  const [partner] = partners.find(([other, need]) => !runsHere(other, need.role)) ?? [];
   if (partner) return { node, by: 'partner', other: partner.id };
 
   const rivals = factsOf(resource, scene.cib.rivals).flatMap(name => scene.byName.get(name) ?? []);
-  const rival = rivals.find(one => one !== resource && runsHere(one));
+  const rival = rivals.find(other => other !== resource && runsHere(other));
   return rival && { node, by: 'rival', other: rival.id };
 }
 

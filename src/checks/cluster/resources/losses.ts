@@ -66,7 +66,9 @@ type Words = Pick<Reason, 'message' | 'remedy'>;
 
 /** Compares the two futures, so that a resource that is down or moving anyway does not count against the stop. */
 function lossesOf(before: CrmView, after: Scene, stop: Stop): Loss[] {
-  const running = new Map(wholeResources(before).flatMap(one => (one.runsNowhere ? [] : [[one.id, one] as const])));
+  const running = new Map(
+    wholeResources(before).flatMap(resource => (resource.runsNowhere ? [] : [[resource.id, resource] as const])),
+  );
   const isLost = (resource: WholeResource) => {
     const was = running.get(resource.id);
     // The connection to a remote node is a resource with the name of that node.
@@ -108,7 +110,7 @@ function explain(resource: WholeResource, others: Scene, { losesQuorum }: Stop):
 
 function withoutSuccessor({ id, names }: WholeResource, { view, hosts }: Scene): Words {
   const ban = view.promotionBans.find(
-    one => names.includes(one.resource) && hosts.some(({ name }) => name === one.node),
+    candidate => names.includes(candidate.resource) && hosts.some(({ name }) => name === candidate.node),
   );
   const message = ban
     ? `the constraint ${ban.id} forbids a promotion on ${ban.node}`

@@ -58,7 +58,7 @@ export function outagesOf(scene: Scene, { isIdle, now }: Moment): Obstacle[] {
 
 /** Returns one resource of each such clone, because the members of a cloned group are promoted together. */
 function clonesWithoutPrimary(scene: Scene): WholeResource[] {
-  const all = scene.resources.filter(one => lacksPrimary(one) && !staysUnpromoted(one, scene));
+  const all = scene.resources.filter(resource => lacksPrimary(resource) && !staysUnpromoted(resource, scene));
   return [...Map.groupBy(all, ({ outerId }) => outerId).values()].flatMap(members => members.slice(0, 1));
 }
 
@@ -79,20 +79,22 @@ function isCloned({ instances }: WholeResource): boolean {
  */
 function servesAnything({ resources, cib, byName }: Scene): boolean {
   const services = resources.filter(({ isFenceDevice }) => !isFenceDevice);
-  const isDown = (one: WholeResource) => one.runsNowhere || lacksPrimary(one);
-  const missing = services.filter(one => isDown(one) && !one.isDisabled && !isAddress(one));
-  const running = services.filter(one => !isDown(one));
+  const isDown = (resource: WholeResource) => resource.runsNowhere || lacksPrimary(resource);
+  const missing = services.filter(resource => isDown(resource) && !resource.isDisabled && !isAddress(resource));
+  const running = services.filter(resource => !isDown(resource));
   if (missing.length === 0) return running.length > 0;
 
-  const earlier = missing.flatMap(one => factsOf(one, cib.startsAfter)).filter(({ role }) => role !== 'promoted');
+  const earlier = missing
+    .flatMap(resource => factsOf(resource, cib.startsAfter))
+    .filter(({ role }) => role !== 'promoted');
   const helpers = new Set(
-    earlier.flatMap(({ on }) => byName.get(on) ?? []).filter(one => isCloned(one) && !hasPromoted(one)),
+    earlier.flatMap(({ on }) => byName.get(on) ?? []).filter(resource => isCloned(resource) && !hasPromoted(resource)),
   );
-  return running.some(one => !isAddress(one) && !helpers.has(one));
+  return running.some(resource => !isAddress(resource) && !helpers.has(resource));
 }
 
 export function isSettled({ resources, cib }: Scene, now: Milliseconds): boolean {
-  const clones = resources.filter(one => !one.runsNowhere && isCloned(one));
+  const clones = resources.filter(resource => !resource.runsNowhere && isCloned(resource));
   const starts = clones.flatMap(({ names }) => names.flatMap(name => cib.startedAt.get(name) ?? []));
   return starts.every(at => Math.abs(now - at) > settlesWithin);
 }

@@ -10,11 +10,15 @@ import { factsOf, onPurpose, primariesOf, type Reason, type Scene } from './scen
 
 /** Returns why the resource runs nowhere, or undefined if muster finds no reason. */
 export function reasonOf(resource: WholeResource, scene: Scene): Reason | typeof onPurpose | undefined {
-  const unpromoted = primariesOf(resource, scene).find(([one, need]) => need.role === 'promoted' && !hasPromoted(one));
+  const unpromoted = primariesOf(resource, scene).find(
+    ([required, need]) => need.role === 'promoted' && !hasPromoted(required),
+  );
   if (unpromoted) return notPromoted(unpromoted[0], scene);
 
   const exclusions = scene.hosts.map(host => exclusionOf(resource, host, scene));
-  const everywhere = exclusions.every(one => one !== undefined) ? withoutNode(resource, exclusions) : undefined;
+  const everywhere = exclusions.every(exclusion => exclusion !== undefined)
+    ? withoutNode(resource, exclusions)
+    : undefined;
   if (everywhere === onPurpose) return onPurpose;
 
   const hold = unmanaged(resource, scene) ?? locked(resource, scene);
@@ -150,7 +154,8 @@ export function notPromoted(primary: WholeResource, scene: Scene): Reason {
   if (failures.length > 0) return failed(primary, failures, 'idle');
   const { id } = primary;
   const ban = scene.view.promotionBans.find(
-    one => one.isMandatory && primary.names.includes(one.resource) && isActiveOn(one.node, primary),
+    candidate =>
+      candidate.isMandatory && primary.names.includes(candidate.resource) && isActiveOn(candidate.node, primary),
   );
   if (ban) {
     const banned = `${id} is promoted on no node, and the constraint ${ban.id} forbids that on ${ban.node}`;
@@ -190,7 +195,7 @@ function withoutNode(resource: WholeResource, exclusions: readonly Exclusion[]):
   // A standby explains nothing if another node is free except for a rival.
   const hasRival = exclusions.some(({ by }) => by === 'rival');
   const telling = hasRival ? exclusions.filter(({ by }) => by !== 'standby') : exclusions;
-  const [first] = telling.toSorted((one, other) => ranking.indexOf(one.by) - ranking.indexOf(other.by));
+  const [first] = telling.toSorted((exclusion, other) => ranking.indexOf(exclusion.by) - ranking.indexOf(other.by));
   if (!first) return undefined;
 
   const alike = exclusions.filter(({ by }) => by === first.by);
@@ -205,7 +210,7 @@ function withoutNode(resource: WholeResource, exclusions: readonly Exclusion[]):
     case 'failure':
       return failed(
         resource,
-        alike.flatMap(one => (one.by === 'failure' ? one.failure : [])),
+        alike.flatMap(exclusion => (exclusion.by === 'failure' ? exclusion.failure : [])),
         'always',
       );
     case 'move': {

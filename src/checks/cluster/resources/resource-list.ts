@@ -30,7 +30,9 @@ export function wholeResources({ resources }: CrmView): WholeResource[] {
 
   return Array.from(byId, ([id, instances]) => ({
     id,
-    names: [...new Set([id, ...instances.flatMap(each => [each.id, ...each.partOf].map(withoutNumber))])].filter(isId),
+    names: [
+      ...new Set([id, ...instances.flatMap(instance => [instance.id, ...instance.partOf].map(withoutNumber))]),
+    ].filter(isId),
     instances,
     runsNowhere: !isAlive(instances),
     isDisabled: instances.some(({ disabled }) => disabled),
@@ -50,7 +52,7 @@ const isId = (name: string): boolean => !/^\d+$/.test(name);
  */
 function isAlive(instances: readonly ClusterResource[]): boolean {
   if (instances.some(isChanging)) return true;
-  const replicas = Map.groupBy(instances, (each, place) => each.replica ?? place);
+  const replicas = Map.groupBy(instances, (instance, place) => instance.replica ?? place);
   return [...replicas.values()].some(parts => parts.every(isActive));
 }
 

@@ -56,7 +56,7 @@ export function factsOf<Fact>({ names }: WholeResource, table: ReadonlyMap<strin
 /** Returns each resource that the given one cannot run without, together with that dependency. */
 export function primariesOf(resource: WholeResource, { cib, byName }: Scene): (readonly [WholeResource, Dependency])[] {
   const all = factsOf(resource, cib.dependencies).flatMap(need =>
-    (byName.get(need.on) ?? []).map(one => [one, need] as const),
+    (byName.get(need.on) ?? []).map(required => [required, need] as const),
   );
   return all.filter(([primary]) => primary !== resource);
 }

@@ -20,7 +20,7 @@ const warning = { severity: 'warning', blocks: false } as const;
 
 /** Returns the resources that this node may have to take over. */
 export function runningElsewhere(node: string, resources: readonly WholeResource[]): WholeResource[] {
-  return resources.filter(one => !one.runsNowhere && !one.isDisabled && !isActiveOn(node, one));
+  return resources.filter(resource => !resource.runsNowhere && !resource.isDisabled && !isActiveOn(node, resource));
 }
 
 /** True if crm_mon shows any sign that this node cannot do its share. Only then is the CIB worth reading. */
@@ -28,8 +28,8 @@ export function showsTroubleOn(node: string, view: CrmView): boolean {
   if (view.withFailedProbe.includes(node) || mayHaveMeasuredBan(node, view)) return true;
   if (view.nodes.some(({ name, health, standby_onfail }) => name === node && (health === 'red' || standby_onfail)))
     return true;
-  if (view.failCounts.some(one => one.node === node && one.isAtThreshold)) return true;
-  return view.failures.some(one => one.node === node && (one.isHard || one.action === 'start'));
+  if (view.failCounts.some(failCount => failCount.node === node && failCount.isAtThreshold)) return true;
+  return view.failures.some(failure => failure.node === node && (failure.isHard || failure.action === 'start'));
 }
 
 export function shareOf(node: string, scene: Scene, missingUnits: MissingUnits, isSettled: boolean): Obstacle[] {
@@ -54,9 +54,9 @@ export function shareOf(node: string, scene: Scene, missingUnits: MissingUnits, 
 /** False if the configuration keeps the resource from this node, or one that it must run with. */
 export function isMeantFor(host: CrmNode, resource: WholeResource, scene: Scene): boolean {
   const tied = new Set([resource]);
-  for (const one of tied) {
-    if (isLasting(exclusionOf(one, host, scene))) return false;
-    for (const [partner, { needsSameNode }] of primariesOf(one, scene)) if (needsSameNode) tied.add(partner);
+  for (const member of tied) {
+    if (isLasting(exclusionOf(member, host, scene))) return false;
+    for (const [partner, { needsSameNode }] of primariesOf(member, scene)) if (needsSameNode) tied.add(partner);
   }
   return true;
 }
@@ -84,7 +84,7 @@ function unhealthy(host: CrmNode, wanted: readonly WholeResource[], { cib, resou
   // With these strategies, crm_mon calls any negative score red, although other scores may outweigh it.
   const isWeighed = /^(progressive|custom)$/i.test(cib.options.get('node-health-strategy') ?? '');
   const isExempt = ({ names }: WholeResource) => names.some(name => cib.meta.get(name)?.has('allow-unhealthy-nodes'));
-  if (isWeighed && resources.some(one => isActiveOn(host.name, one) && !isExempt(one))) return [];
+  if (isWeighed && resources.some(resource => isActiveOn(host.name, resource) && !isExempt(resource))) return [];
 
   const [words, command] = repairHealth;
   const effect = 'the health of this node keeps resources away';

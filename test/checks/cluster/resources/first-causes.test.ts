@@ -8,8 +8,10 @@ const diskFails = { ...two, besides: failures('disk_start_0', both) };
 const ofDisk = 'resource-failed disk: the start of disk failed on n1 and n2: no data';
 const unexplained = 'resource-stopped app: pacemaker plans no start, and gives no reason';
 const inSets = (element: string, rest: string, ...sets: readonly string[][]) => {
-  const each = sets.map(ids => `<resource_set>${ids.map(id => `<resource_ref id="${id}"/>`).join('')}</resource_set>`);
-  return `<${element} id="c" ${rest}>${each.join('')}</${element}>`;
+  const elements = sets.map(
+    ids => `<resource_set>${ids.map(id => `<resource_ref id="${id}"/>`).join('')}</resource_set>`,
+  );
+  return `<${element} id="c" ${rest}>${elements.join('')}</${element}>`;
 };
 
 test.each<[string, Partial<Cluster>]>([

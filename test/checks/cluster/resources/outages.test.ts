@@ -35,7 +35,7 @@ test.each<[string, Cluster, boolean[]]>([
     [],
   ],
 ])('whether it is critical if %s', (_, cluster, blocks) => {
-  expect(obstaclesIn({ resources, ...cluster }).map(one => one.blocks)).toEqual(blocks);
+  expect(obstaclesIn({ resources, ...cluster }).map(obstacle => obstacle.blocks)).toEqual(blocks);
 });
 
 test.each([

@@ -32,10 +32,10 @@ export function runs(id: string, node: string, role = 'Started'): string {
 }
 
 export function failures(operation: string, nodes: readonly string[], reason = 'no data'): string {
-  const each = nodes.map(
+  const elements = nodes.map(
     node => `<failure op_key="${operation}" node="${node}" exitstatus="error" exitreason="${reason}"/>`,
   );
-  return `<failures>${each.join('')}</failures>`;
+  return `<failures>${elements.join('')}</failures>`;
 }
 
 export function bans(...all: readonly (readonly [id: string, resource: string, node: string])[]): string {
