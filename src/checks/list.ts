@@ -43,7 +43,7 @@ import {
 import { checkGuesses } from './file/guesses.ts';
 import { checkLiteralText } from './file/literal-text.ts';
 import { checkMisplacedFiles } from './file/misplaced-files.ts';
-import { checkComments, checkSavedText, checkStars } from './file/misread-text.ts';
+import { checkComments, checkSavedText, checkUnexpandedWildcards } from './file/misread-text.ts';
 import { checkNeededByDaemons } from './file/needed-by-daemons.ts';
 import { checkOnDemand } from './file/on-demand.ts';
 import { checkStopAfterPacemaker, checkStopOrder, checkWrittenOrder } from './file/stop-order.ts';
@@ -66,7 +66,7 @@ import { fullDisk } from './node/space.ts';
 import { cannotKnow, notApplicable, type Outcome } from './outcome.ts';
 import { checkOtherStarters } from './starters/findings.ts';
 
-/** A start has no tools, because it must not wait for programs or other nodes. */
+/** Lets a check run programs. `muster up` passes none, because it must not wait for programs or other nodes. */
 export interface Tools {
   readonly commands: Ports['commands'];
   readonly clock: Ports['clock'];
@@ -77,27 +77,32 @@ type Check<Found> = (node: NodeFacts, tools?: Tools) => Promise<readonly Found[]
 type DecidingCheck = (node: NodeFacts, tools?: Tools) => Promise<Outcome>;
 
 /**
- * A `light` check asks only systemd and files, so even a start runs it. A `live` one depends on the moment, and runs
- * each time. Monitoring repeats the others, `light` and `dear`, only when something that they have read has changed.
+ * A `light` check asks only systemd and files, so even `muster up` runs it. A `live` one depends on the moment, and runs
+ * each time. Monitoring takes the `light` and `dear` ones from its cache, until something that they have read changes.
  */
 type Cost = 'light' | 'live' | 'dear';
 
-export type Row = {
-  /** The words after `not checked:` if the check fails. */
+/** Each check has one of these functions. Its key says when muster runs it, and what its result affects. */
+type CheckFunction =
+  /** Its findings cannot change the forecast, so a verb that wants only the forecast skips it. */
+  | { readonly advises: Check<Finding & { readonly nextBoot?: never }> }
+  /** Its outcome counts for the forecast, and any user can run it. */
+  | { readonly decides: DecidingCheck }
+  /** Its outcome counts for the forecast, and only root can run it. */
+  | { readonly predicts: (node: BootNode) => Promise<Outcome> }
+  /** It needs a running cluster, and says what keeps that from working now. */
+  | { readonly examines: (running: Running, ports: Ports, signal: AbortSignal) => Promise<Examined> };
+
+export type Row = CheckFunction & {
+  /**
+   * The text after `not checked:` if the check gives no answer. It must be unique and stay as it is, because the cache
+   * and the stored alarms use it as their key.
+   */
   readonly subject: string;
   readonly cost: Cost;
   /** True if `muster check` shows the findings, because they say why a prerequisite is never met or never read. */
   readonly explains?: true;
-} &
-  /** These findings cannot touch the verdict, so a verb that wants only the verdict may skip them. */
-  (
-    | { readonly advises: Check<Finding & { readonly nextBoot?: never }> }
-    | { readonly decides: DecidingCheck }
-    /** Only root can run these. */
-    | { readonly predicts: (node: BootNode) => Promise<Outcome> }
-    /** These need a running cluster, and say what keeps it from working now. */
-    | { readonly examines: (running: Running, ports: Ports, signal: AbortSignal) => Promise<Examined> }
-  );
+};
 
 /**
  * Skips a check if corosync.conf has a syntax error, which `corosync -t` reports. Findings from such a file would blame
@@ -119,16 +124,32 @@ async function confParses({ files }: NodeFacts): Promise<boolean> {
   return isWellFormed((await readCorosyncConf(files)) ?? '');
 }
 
-function withTools(check: (node: NodeFacts, commands: Tools['commands'], signal: AbortSignal) => Promise<Finding[]>) {
-  return async (node: NodeFacts, tools?: Tools): Promise<Finding[]> =>
-    tools ? check(node, tools.commands, tools.signal) : [];
+/** True during `muster up`, which is the only caller without tools. */
+function isStartup(tools: Tools | undefined): tools is undefined {
+  return tools === undefined;
 }
 
-const checkSbdDelay: DecidingCheck = (node, tools) =>
-  checkSbd(node, tools && (settings => askMsgwait(settings, tools.commands, tools.signal)));
-const checkPatterns: Check<Finding> = (node, tools) => checkStars(tools ? 'error' : 'warning')(node);
-/** Only a start offers `muster skip`, which these findings rule out. */
-const checkSkips: Check<Finding> = (node, tools) => (tools ? [] : checkNeededByDaemons(node));
+function exceptAtStartup(
+  check: (node: NodeFacts, commands: Tools['commands'], signal: AbortSignal) => Promise<Finding[]>,
+): Check<Finding> {
+  return async (node, tools) => (isStartup(tools) ? [] : check(node, tools.commands, tools.signal));
+}
+
+function onlyAtStartup(check: Check<Finding>): Check<Finding> {
+  return (node, tools) => (isStartup(tools) ? check(node) : []);
+}
+
+/** `muster up` does not read the delay from the disks of sbd, because they may hang. */
+function checkSbdDelay(node: NodeFacts, tools?: Tools): Promise<Outcome> {
+  if (isStartup(tools)) return checkSbd(node);
+  return checkSbd(node, settings => askMsgwait(settings, tools.commands, tools.signal));
+}
+
+/** `muster up` only warns, because a boot must not refuse a file that has worked before. */
+function checkWildcards(node: NodeFacts, tools?: Tools): Promise<Finding[]> {
+  const severity = isStartup(tools) ? 'warning' : 'error';
+  return checkUnexpandedWildcards(node, severity);
+}
 
 // prettier-ignore
 export const checks: readonly Row[] = [
@@ -160,9 +181,10 @@ export const checks: readonly Row[] = [
   { cost: 'light', advises: checkSavedText, subject: 'how the files of other programs were saved' },
   { cost: 'light', advises: checkGuard, subject: 'the rejoin guard' },
   { cost: 'light', advises: checkSleeps, subject: 'sleeps before the daemons' },
-  { cost: 'light', advises: checkPatterns, explains: true, subject: 'patterns' },
+  { cost: 'light', advises: checkWildcards, explains: true, subject: 'patterns' },
   { cost: 'light', advises: checkLiteralText, explains: true, subject: 'pipes, variables and placeholders' },
-  { cost: 'light', advises: checkSkips, subject: 'what the daemons require' },
+  // These findings rule out `muster skip`, which only a run offers.
+  { cost: 'light', advises: onlyAtStartup(checkNeededByDaemons), subject: 'what the daemons require' },
   { cost: 'dear', advises: checkClusterMounts, subject: 'mounts that need the cluster' },
   { cost: 'dear', advises: checkOtherStarters, subject: 'scripts that start the cluster' },
   { cost: 'dear', advises: checkCorosyncLink, subject: 'a corosync that crmsh would not disable' },
@@ -170,8 +192,8 @@ export const checks: readonly Row[] = [
   { cost: 'dear', advises: checkRequiredTimeouts, subject: 'timeouts of required prerequisites' },
   { cost: 'dear', advises: checkGuesses, subject: 'entries of an earlier muster init' },
   { cost: 'dear', advises: checkBoundServices, subject: 'services that are bound to a daemon' },
-  { cost: 'dear', advises: withTools(checkOnDemand), subject: 'services that run on demand' },
-  { cost: 'dear', advises: withTools(checkUntestedListeners), subject: 'services that are active before they work' },
+  { cost: 'dear', advises: exceptAtStartup(checkOnDemand), subject: 'services that run on demand' },
+  { cost: 'dear', advises: exceptAtStartup(checkUntestedListeners), subject: 'services that are active before they work' },
   { cost: 'dear', advises: ifConfParses(checkWaitForAll), subject: 'whether the peers would wait for this node' },
   { cost: 'dear', advises: checkStopOrder, subject: 'the stop order' },
   { cost: 'dear', advises: checkWrittenOrder, subject: 'the stop order that is installed' },
@@ -179,10 +201,10 @@ export const checks: readonly Row[] = [
   { cost: 'light', decides: checkSbdDelay, subject: 'the delay of sbd' },
   { cost: 'dear', advises: checkResourcesMayStart, subject: 'whether resources may start' },
   { cost: 'live', advises: checkGuardWatches, subject: 'whether the rejoin guard runs' },
-  { cost: 'dear', advises: withTools(checkVersions), subject: 'the versions of systemd, corosync and pacemaker' },
-  { cost: 'dear', advises: ifConfParses(withTools(checkPeers)), subject: 'whether the peers have the same corosync.conf' },
+  { cost: 'dear', advises: exceptAtStartup(checkVersions), subject: 'the versions of systemd, corosync and pacemaker' },
+  { cost: 'dear', advises: ifConfParses(exceptAtStartup(checkPeers)), subject: 'whether the peers have the same corosync.conf' },
 
-  // Ask the owner.
+  // These checks ask the responsible program, such as systemd or corosync, what the next boot would do.
   { cost: 'live', predicts: checkServicesLoad, subject: 'the units of the services' },
   { cost: 'dear', predicts: checkFstab, subject: '/etc/fstab' },
   { cost: 'live', predicts: checkHold, subject: 'a hold' },
@@ -202,7 +224,7 @@ export const checks: readonly Row[] = [
   { cost: 'dear', predicts: checkSharedStorage, subject: 'storage that the boot takes from the cluster' },
   { cost: 'dear', predicts: checkSecondStarts, subject: 'resources that the boot starts' },
 
-  // Compare what runs with what is saved.
+  // These checks compare the running settings with the saved ones.
   { cost: 'dear', predicts: checkRingSettings, subject: 'the settings of the running corosync' },
   { cost: 'dear', predicts: checkKey, subject: 'the key of corosync' },
   { cost: 'dear', predicts: checkWayToPeers, subject: 'the routes to the peers' },
@@ -211,7 +233,7 @@ export const checks: readonly Row[] = [
   { cost: 'dear', predicts: checkStartState, subject: 'the state in which this node joins' },
   { cost: 'live', predicts: checkVotes, subject: 'the votes' },
 
-  // Say what has changed.
+  // These checks look back at earlier starts.
   { cost: 'dear', predicts: checkChanges, subject: 'what has changed since the last good start' },
   { cost: 'live', predicts: checkLastStart, subject: 'the last start' },
 

@@ -1,6 +1,6 @@
 /**
- * Spares monitoring each slow check while nothing has changed. The programs of one check read the files of others, so
- * every path that a check touches is an input of all. Agents and `corosync -t` also have `cachedDaily`.
+ * Caches the results of checks, so that monitoring repeats them only after a change. A path that one check reads counts
+ * as an input of all, because the programs that other checks run may read it too.
  */
 import { hash } from 'node:crypto';
 import { linksNow } from '../kinds/ip.ts';
@@ -26,7 +26,7 @@ const maxAttempts = 3;
 /** systemd makes this folder anew at each reload, so it stands for all unit files and their links. */
 const generatorFolder = '/run/systemd/generator';
 
-/** The time of the last change. Of some folders it matters only that they exist, and `stale` matches nothing. */
+/** When a path last changed. `directory` means that only its existence matters, and `stale` invalidates the cache. */
 type Stamp = Milliseconds | 'directory' | 'stale';
 
 interface Entry {
@@ -37,6 +37,7 @@ interface Entry {
 }
 
 export interface Memo {
+  /** A hash of the inputs other than files, such as the addresses of the node. */
   readonly situation: string;
   /** The time of the wall clock before the first of its checks. */
   readonly createdAt: Milliseconds;
@@ -45,7 +46,7 @@ export interface Memo {
   readonly entries: readonly Entry[];
 }
 
-/** Returns an empty memo if an input has changed, or for a thorough question, which so brings monitoring up to date. */
+/** Returns an empty cache if an input has changed. A thorough forecast also starts empty, and so refreshes the cache. */
 export async function openMemo(node: BootNode): Promise<Memo> {
   const { clock } = node.ports;
   const reading = node.isThorough ? undefined : readIfCurrent(node.ports).catch(logError);
@@ -55,7 +56,7 @@ export async function openMemo(node: BootNode): Promise<Memo> {
   return { situation, createdAt, expiresAt: clock.now() + lifetime, stamps: {}, entries: [] };
 }
 
-/** Runs the rows for which the memo has no answer, so that a busy node gets further with each call. */
+/** Runs the checks that have no cached result, so that a busy node gets further with each call. */
 export async function runWithMemo<Row extends Pick<Checked, 'subject'>>(
   memo: Memo,
   rows: readonly Row[],
@@ -95,20 +96,23 @@ function lifetimeOf({ results, failure }: Checked, attempts: number): Millisecon
   // A check that has raised an alarm runs each time, so that any repair ends the alarm.
   if (results.some(isReason)) return 0;
   if (attempts > 0 && attempts < maxAttempts) return 0;
-  return failure !== undefined || results.some(result => 'doubt' in result) ? lifetimeOfDoubt : lifetime;
+  const isUncertain = failure !== undefined || results.some(result => 'doubt' in result);
+  return isUncertain ? lifetimeOfDoubt : lifetime;
 }
 
 async function readIfCurrent({ files, clock }: Ports): Promise<Memo | undefined> {
   // Version 0.4.0 has stored other fields here.
   const memo = JSON.parse((await files.read(memoPath, Infinity)) ?? '{}') as Memo | { readonly entries?: never };
   if (memo.entries === undefined || clock.now() >= memo.expiresAt) return undefined;
-  const matches = Object.entries(memo.stamps).map(
-    async ([path, stamp]) => stamp === (await (stamp === 'directory' ? files.type(path) : readChangeTime(path, files))),
-  );
-  return (await Promise.all(matches)).includes(false) ? undefined : memo;
+  const comparisons = Object.entries(memo.stamps).map(([path, stamp]) => isUnchanged(path, stamp, files));
+  return (await Promise.all(comparisons)).includes(false) ? undefined : memo;
 }
 
-/** Returns a digest of the inputs that are no files. */
+async function isUnchanged(path: string, stamp: Stamp, files: Files): Promise<boolean> {
+  if (stamp === 'directory') return (await files.type(path)) === 'directory';
+  return (await readChangeTime(path, files)) === stamp;
+}
+
 async function situationOf(node: BootNode): Promise<string> {
   const [daemon, links, settings] = await Promise.all([
     node.unit(node.lastDaemon),
@@ -126,7 +130,7 @@ function readChangeTime(path: string, files: Files): Promise<Milliseconds> {
   return changeTimeOf(path, files).catch(logErrorAndUse(-1));
 }
 
-/** Returns files that add each path to `stamps` before they read it. */
+/** Wraps the file port, so that it records the change time of each path in `stamps` before reading it. */
 function stampingFiles(stamps: Record<string, Stamp>, createdAt: Milliseconds, { files, clock }: Ports): Files {
   // The times in these file systems say nothing about the next boot.
   const needsStamp = (path: string) =>

@@ -23,7 +23,7 @@ export interface NodeFacts {
   readonly files: Ports['files'];
   /** Reads files exactly as they were saved. */
   readonly saved: Pick<Ports['files'], 'read' | 'list'>;
-  /** Caches the result of `ask` under `key`, so that all checks share one lookup. */
+  /** Caches the result of `compute` under `key`, so that all checks share one lookup. */
   readonly once: <Answer>(key: string, ask: () => Promise<Answer>) => Promise<Answer>;
   cib(): Promise<Cib | undefined>;
   quorum(): Promise<QuorumOptions>;
@@ -95,10 +95,12 @@ export function look(
     },
     unit: async unit => once(`unit ${unit}`, () => systemd.unit(unit)),
     settings: async unit => once(`settings ${unit}`, () => systemd.settings(unit)),
-    order: async (unit, direction) =>
-      answers.has(`unit ${unit}`)
-        ? (await once(`unit ${unit}`, () => systemd.unit(unit)))[direction]
-        : once(`${direction} ${unit}`, () => systemd.order(unit, direction)),
+    async order(unit, direction) {
+      const hasAllProperties = answers.has(`unit ${unit}`);
+      if (!hasAllProperties) return once(`${direction} ${unit}`, () => systemd.order(unit, direction));
+      const facts = await once(`unit ${unit}`, () => systemd.unit(unit));
+      return facts[direction];
+    },
     async states(names) {
       if (names.length === 0) return new Map();
       const asked = [...new Set(names)].sort();

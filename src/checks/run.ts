@@ -28,20 +28,15 @@ export async function prerequisiteFindings(
   node: NodeFacts,
   tools: Tools,
 ): Promise<Finding[]> {
-  const found = await findingsOf(
-    checks.filter(({ explains }) => explains),
-    node,
-    tools,
-  );
+  const explaining = checks.filter(({ explains }) => explains);
+  const found = await findingsOf(explaining, node, tools);
   return found.filter(({ prerequisite }) => prerequisite === undefined || names.includes(prerequisite));
 }
 
 async function findingsOf(rows: readonly Row[], node: NodeFacts, tools: Tools): Promise<Finding[]> {
   const checked = await Promise.all(rows.map(row => settle(row, ask(row, node, tools), node)));
-  return listFindings(
-    checked.flatMap(({ results }) => results),
-    checked,
-  );
+  const results = checked.flatMap(report => report.results);
+  return listFindings(results, checked);
 }
 
 export async function ask(row: Row, node: NodeFacts, tools?: Tools): Promise<readonly Result[]> {
@@ -55,7 +50,7 @@ export function resultsOf({ status, results }: Outcome, { subject }: Pick<Row, '
   return status === 'passed' || isExplained ? results : [...results, { doubt: `not checked: ${subject}` }];
 }
 
-/** Never rejects. The remedies name the tool that this node has. */
+/** Turns an error of the check into its `failure`, and rewrites the remedies for pcs or crmsh. It never rejects. */
 export async function settle(
   { subject }: Row,
   asking: Promise<readonly Result[]>,

@@ -63,7 +63,7 @@ export async function findingsOfStart(
   const answers = new Map<string, Checked>();
   const retriesEndAt = clock.now() + retryTimeout;
 
-  /** Returns the reason for the checks that the process has not answered. */
+  /** Runs these checks in one child process, and returns the failure to report for those that it has not answered. */
   const runProcess = async (asked: readonly string[]): Promise<string> => {
     using child = scope(signal);
     const onChecked: OnChecked = checked => answers.set(checked.subject, checked);

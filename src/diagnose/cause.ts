@@ -33,13 +33,13 @@ interface Sign extends Pick<FoundCause, 'seen'> {
    * The values for placeholders such as `{file}` in the message and remedy. `{unit}` is the failed unit, unless a value
    * here replaces it.
    */
-  readonly words?: Readonly<Record<string, string>>;
+  readonly values?: Readonly<Record<string, string>>;
 }
 
 /** The default fields for a group of related causes of failure, so that each cause need not repeat them. */
 type CauseDefaults = Pick<Cause, 'appliesTo' | 'rerun'> & Partial<Pick<Cause, 'effect'>>;
 
-/** One cause of failure as it is passed to `causes()`. The defaults of its group fill the optional fields. */
+/** One cause of failure as it is passed to `causes`. The defaults of its group fill the optional fields. */
 interface CauseDefinition extends Pick<Cause, 'message' | 'remedy' | 'find'> {
   readonly effect?: string;
   readonly appliesTo?: Cause['appliesTo'];
@@ -65,7 +65,7 @@ export const ofCluster = { appliesTo: cluster, rerun: 'restart' } as const;
  */
 export function lastMatch(lines: readonly string[], pattern: RegExp, from = ''): Sign | undefined {
   const line = lines.findLast(candidate => pattern.test(candidate));
-  return line === undefined ? undefined : { seen: from + line.trim(), words: { ...pattern.exec(line)?.groups } };
+  return line === undefined ? undefined : { seen: from + line.trim(), values: { ...pattern.exec(line)?.groups } };
 }
 
 export function logged(unit: string, pattern: RegExp): Find {

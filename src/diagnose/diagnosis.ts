@@ -43,10 +43,11 @@ export function recognise(evidence: Collected): (FoundCause & Repair) | undefine
   if (culprit === '') return undefined;
 
   for (const { code, appliesTo, message, effect, remedy, rerun, find } of catalogue) {
-    const sign = (appliesTo === 'any' || appliesTo.includes(culprit)) && find(evidence);
+    if (appliesTo !== 'any' && !appliesTo.includes(culprit)) continue;
+    const sign = find(evidence);
     if (!sign) continue;
 
-    const words: Readonly<Record<string, string>> = { unit: culprit, ...sign.words };
+    const words: Readonly<Record<string, string>> = { unit: culprit, ...sign.values };
     const fill = (text: string, write = (word: string) => word) =>
       text.replace(/\{(\w+)\}/g, (place, name: string) => (words[name] === undefined ? place : write(words[name])));
     // Whatever the cause, a unit with Restart= may have hit its start limit. The remedy then adds `systemctl

@@ -149,8 +149,8 @@ function byLastRun(view: StatusView): Headline {
 
   const withCause = diagnosis?.cause ? `${withCode(diagnosis.cause)}; ${reason}` : reason;
   const head = headline(view, outcome, toneOf(outcome), meaningOf(outcome, report));
-  const correct = endedWell(report) ? afterGoodRun : afterBadRun;
-  return correct(view, report, { ...head, reason: withCause, remedy: advice, isOfRun: true });
+  const update = endedWell(report) ? afterGoodRun : afterBadRun;
+  return update(view, report, { ...head, reason: withCause, remedy: advice, isOfRun: true });
 }
 
 /**

@@ -32,7 +32,7 @@ export function healthOf(view: StatusView): Health {
     return { level: 'UNKNOWN', state: 'unknown', text: `${unchecked.unit}: ${unchecked.detail}` };
 
   if (running && report) {
-    // A starting node is only WARNING during the first attempt of muster.service, so monitoring wakes nobody before the
+    // A starting node is only WARNING during the first invocation of muster.service, so monitoring wakes nobody before the
     // deadline has passed once.
     const level = report.attempt && isRequiredServiceDown(view) ? 'CRITICAL' : 'WARNING';
     const text = `${wordOf('in-progress')}: ${report.reason}${prefixed('; ', sinceTheBoot(report, running.sinceWritten))}`;

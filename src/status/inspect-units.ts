@@ -92,7 +92,7 @@ function mayBeAsked({ daemon, cluster }: DaemonCheck): boolean {
   return daemon.ready ?? (daemon.active === 'active' && !daemon.detail);
 }
 
-/** The checks leave out a daemon that does not answer, so they have cleared nothing then. */
+/** The checks skip a daemon that does not answer, so their result must not clear a stored alarm then. */
 function mayUpdateAlarms(checks: readonly DaemonCheck[], { caller }: Inspection): boolean {
   return caller.isPrivileged && caller.bus === 'system' && !checks.some(isSilentDaemon);
 }

@@ -95,7 +95,7 @@ async function withNeeds(
   return { ...units, obstacles, unchecked: [...units.unchecked, ...unchecked] };
 }
 
-/** Adds what helps to understand a problem. A node that is OK is spared these questions. */
+/** Adds the failed units, and whether a stop was intended. muster skips these queries on a node that is OK. */
 async function withEvidence(view: StatusView, inspection: Inspection): Promise<StatusView> {
   if (healthOf(view).level === 'OK') return { ...view, failCounts: [] };
   const shown = view.daemons.map(({ unit }) => unit);

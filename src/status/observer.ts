@@ -3,10 +3,7 @@ import type { Message } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
 import type { History } from '../report/history.ts';
 
-/**
- * What `muster status` needs from its process: its rights and its access to the machine. The class `Call` in src/cli
- * implements it.
- */
+/** What a verb that only reads, such as `muster status`, needs from its process: rights, options and ports. */
 export interface Observer {
   readonly host: Omit<Ports, 'systemd'>;
   readonly system: { readonly userId: number; identity(): Identity };

@@ -1,4 +1,4 @@
-/** Tells a node whose cluster somebody has stopped from one on which it has failed. In doubt it has failed. */
+/** Decides whether somebody has stopped the cluster on this node. Without proof of that, it counts as failed. */
 import { clusterDaemons, lastOfTheCluster } from '../cluster/units.ts';
 import { guardUnit, isMarkedAsRunning } from '../engine/guard.ts';
 import { logErrorAndUse } from '../lib/debug-log.ts';
@@ -32,7 +32,7 @@ function hasEndedBadly({ activeState, service }: UnitDetails): boolean {
   );
 }
 
-/** True if the last start of the cluster went well, so that it was not muster that took it back. */
+/** True if the last start of the cluster went well, which rules out a rollback by muster. */
 function hasWorked({ report, bootId, writtenAtMs = Infinity }: Facts, startedAt: number): boolean {
   if (report?.bootId !== bootId) return startedAt > 0;
   return endedWell(report) || startedAt > writtenAtMs;

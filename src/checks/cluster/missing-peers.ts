@@ -149,7 +149,8 @@ function askPeers({ votes, view, conf }: Omit<Scene, 'peers'>, ports: Ports, sig
     const { addresses, answers } = await probe(node, { port: pcsdPort, limit: 1000 }, ports, signal);
 
     const [last] = view?.fenced.filter(fencing => fencing.node === name).sort((a, b) => b.at - a.at) ?? [];
-    const isOff = last?.action === 'off' && Math.abs(now - last.at) < proofLasts && (last.isByHand || cutsPower(view));
+    const wasFencedRecently = last?.action === 'off' && Math.abs(now - last.at) < proofLasts;
+    const isOff = wasFencedRecently && (last.isByHand || cutsPower(view));
     const isPortClosed = answers && (await isRingPortClosed(node, conf, ports, signal));
     return { name, addresses, answers, isPortClosed, isProvenOff: isOff && own?.unclean !== true && !answers };
   });
@@ -170,7 +171,7 @@ export function withoutQuorum(peer: Pick<Peer, 'name' | 'answers'>, waits: boole
 
 function membershipObstacle(scene: Scene): Obstacle | undefined {
   const { votes, waits, view, conf } = scene;
-  const found = onLoopback(scene) ?? unseen(scene) ?? (votes.isQuorateNow ? undefined : withoutEnoughVotes(scene));
+  const found = explainMembership(scene);
   if (found === undefined) return undefined;
 
   const blocks = !votes.isQuorateNow && view?.noQuorumPolicy !== 'ignore';
@@ -193,7 +194,10 @@ function describeHarm({ votes, waits }: Scene, blocks: boolean): string {
 
 type Found = Pick<Obstacle, 'effect' | 'message' | 'remedy'> & { readonly code: WarningCode };
 
-function withoutEnoughVotes(scene: Scene): Found {
+function explainMembership(scene: Scene): Found | undefined {
+  const networkFault = onLoopback(scene) ?? unseen(scene);
+  if (networkFault) return networkFault;
+  if (scene.votes.isQuorateNow) return undefined;
   return tooManyExpected(scene) ?? fenced(scene) ?? silent(scene);
 }
 

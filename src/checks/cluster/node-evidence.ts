@@ -1,4 +1,4 @@
-/** Finds what this node knows beside a problem, without knowing any agent: its failed units and its earlier crashes. */
+/** Finds the failed units and the earlier crashes of this node, which often explain a problem of the cluster. */
 import { isOfMuster } from '../../gate/units.ts';
 import { forThisNode, seeLastBoot } from '../../cluster/remedies.ts';
 import type { Config } from '../../config/config.ts';
@@ -16,7 +16,7 @@ export async function otherFailedUnits(
   return failed.filter(unit => !known.includes(unit) && !isOfMuster(unit)).toSorted();
 }
 
-/** Describes a row of crashes. One alone is no row. */
+/** Returns a warning if the node has crashed at least twice in a row. */
 export function describeCrashes(
   crashes: number,
   most: number | undefined,
@@ -42,18 +42,14 @@ export async function findEvidence(
   hasProblem: boolean,
   ports: Ports,
 ): Promise<Finding[]> {
-  const crashes = describeCrashes(
-    await countCrashes(ports.files),
-    rejoin.maxUncleanBoots,
-    await forThisNode(seeLastBoot, ports.files),
-  );
+  const crashCount = await countCrashes(ports.files);
+  const lastBootCommand = await forThisNode(seeLastBoot, ports.files);
+  const crashes = describeCrashes(crashCount, rejoin.maxUncleanBoots, lastBootCommand);
   const found = crashes ? [crashes] : [];
-  const failed = hasProblem
-    ? await otherFailedUnits(
-        services.map(({ unit }) => unit),
-        ports,
-      )
-    : [];
+  if (!hasProblem) return found;
+
+  const serviceUnits = services.map(({ unit }) => unit);
+  const failed = await otherFailedUnits(serviceUnits, ports);
   if (failed.length === 0) return found;
 
   const message = `${joinNames(failed, mostNamed)} ${failed.length === 1 ? 'has' : 'have'} failed in this boot`;

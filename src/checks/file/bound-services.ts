@@ -1,4 +1,4 @@
-/** Warns of a prerequisite that cannot outlast the end of the boot, because it is bound to a daemon. */
+/** Warns of a prerequisite that is bound to a daemon, because systemd stops it when the daemon's job is parked. */
 import { clusterDaemons } from '../../cluster/units.ts';
 import { awaitedUnits } from '../../config/prerequisite-units.ts';
 import { boundPrerequisites } from '../../gate/needed-units.ts';

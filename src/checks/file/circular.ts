@@ -37,8 +37,10 @@ export async function checkResourceCircles(node: NodeFacts): Promise<Finding[]> 
     // A prerequisite can never be met if only a cluster resource provides its mount, address or unit on this node.
     // Connecting to a server that the cluster runs may work, because a peer may already run it.
     const here = provided.find(byResource => isProvidedHere(spec, byResource));
-    const by = (here ?? (await providerOfServer(spec, provided, node)))?.by;
-    if (!by || (here && (await systemdStarts(spec, node)))) return [];
+    const provider = here ?? (await providerOfServer(spec, provided, node));
+    if (!provider) return [];
+    if (here && (await systemdStarts(spec, node))) return [];
+    const { by } = provider;
 
     const provides = `the cluster resource ${by.id} (${by.agent}) provides`;
     const what = here

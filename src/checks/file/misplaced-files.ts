@@ -21,7 +21,7 @@ const likeTheFolder = /^(conf|muster\.(ya?ml|conf))\.d$/i;
 interface Misplaced {
   readonly path: string;
   /**
-   * The path to which muster advises moving the ignored file. It is in muster's drop-in folder, so that the move does
+   * The path to which muster advises moving the ignored file. It is in the folder of fragments, so that the move does
    * not replace muster.yaml.
    */
   readonly shouldBe: string;

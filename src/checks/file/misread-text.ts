@@ -8,7 +8,7 @@ import { logError } from '../../lib/debug-log.ts';
 import { misreading } from '../../lib/saved-text.ts';
 import type { Finding } from '../../messages/findings.ts';
 import { drbdFiles } from '../cluster-provides.ts';
-import { collect, type FindingCheck, type NodeFacts } from '../node-facts.ts';
+import { collect, type NodeFacts } from '../node-facts.ts';
 
 /** Reports comments of the prerequisites file that are in an old encoding, such as Latin-1. */
 export function checkComments({ config }: NodeFacts): Finding[] {
@@ -36,26 +36,27 @@ export async function checkSavedText({ saved }: NodeFacts): Promise<Finding[]> {
 }
 
 /**
- * Returns a check that reports a `*` in a name in muster.yaml, where muster does not expand wildcards. It is no
+ * Reports a `*` in a name in muster.yaml, where muster does not expand wildcards. It is no
  * validation error, because a boot must not refuse a file that worked before.
  */
-export function checkStars(severity: 'error' | 'warning'): FindingCheck {
-  return async ({ config, files }) => {
-    const starsIn = (spec: ConditionSpec, subject: string, name?: string): Promise<Finding[]> =>
-      collect(leavesOf(spec), async leaf => {
-        const value = namesIn(leaf).find(text => text.includes('*'));
-        if (value === undefined) return [];
-        // If a file with a literal `*` in its name exists, the `*` is no mistaken wildcard.
-        if (value.startsWith('/') && (await files.type(value).catch(logError))) return [];
-        const message = `${subject} has ${value}, but muster does not expand * and looks for exactly that name`;
-        const remedy = remedyFor(leaf);
-        return [{ code: 'not-a-pattern', severity, message, remedy, ...(name && { prerequisite: name }) }];
-      });
+export async function checkUnexpandedWildcards(
+  { config, files }: NodeFacts,
+  severity: 'error' | 'warning',
+): Promise<Finding[]> {
+  const starsIn = (spec: ConditionSpec, subject: string, name?: string): Promise<Finding[]> =>
+    collect(leavesOf(spec), async leaf => {
+      const value = namesIn(leaf).find(text => text.includes('*'));
+      if (value === undefined) return [];
+      // If a file with a literal `*` in its name exists, the `*` is no mistaken wildcard.
+      if (value.startsWith('/') && (await files.type(value).catch(logError))) return [];
+      const message = `${subject} has ${value}, but muster does not expand * and looks for exactly that name`;
+      const remedy = remedyFor(leaf);
+      return [{ code: 'not-a-pattern', severity, message, remedy, ...(name && { prerequisite: name }) }];
+    });
 
-    const own = config.prerequisites.map(({ name, spec }) => starsIn(spec, `prerequisite ${name}`, name));
-    const ofServices = config.services.flatMap(({ unit, ready }) => (ready ? starsIn(ready, `ready: of ${unit}`) : []));
-    return (await Promise.all([...own, ...ofServices])).flat();
-  };
+  const own = config.prerequisites.map(({ name, spec }) => starsIn(spec, `prerequisite ${name}`, name));
+  const ofServices = config.services.flatMap(({ unit, ready }) => (ready ? starsIn(ready, `ready: of ${unit}`) : []));
+  return (await Promise.all([...own, ...ofServices])).flat();
 }
 
 /**

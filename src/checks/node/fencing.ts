@@ -74,7 +74,7 @@ function lateJoinFindings(config: Config, cib: Cib): Finding[] {
 
 /**
  * Checks sbd's start delay (SBD_DELAY_START), during which corosync already votes but pacemaker cannot start.
- * `msgwaitOf` reads the length of the delay from sbd's disk; `muster up` omits it to avoid disk access.
+ * `readMsgwait` reads the length of the delay from sbd's disk; `muster up` omits it to avoid disk access.
  */
 export async function checkSbd(
   node: NodeFacts,
@@ -115,7 +115,7 @@ async function startsBeforeCorosync({ name, before }: UnitFacts, node: NodeFacts
 }
 
 /**
- * Builds the finding that corosync already votes while sbd's start delay holds up pacemaker. `place` is the path of
+ * Builds the finding that corosync already votes while sbd's start delay holds up pacemaker. `sbdFile` is the path of
  * sbd's configuration file.
  */
 function sbdGap(waits: string, place: string, waitForAll: boolean): Finding {
@@ -147,7 +147,8 @@ export async function checkSbdQuorum(node: NodeFacts): Promise<Finding[]> {
   // raises that property first. An unset or negative value can stay.
   const options = (await node.cib())?.options;
   const name = ['fencing-watchdog-timeout', 'stonith-watchdog-timeout'].find(option => options?.has(option)) ?? '';
-  const isShort = (pacemakerTime(options?.get(name) ?? '') || Infinity) < 2 * enough * 1000;
+  const pacemakerTimeoutMs = pacemakerTime(options?.get(name) ?? '') || Infinity;
+  const isShort = pacemakerTimeoutMs < 2 * enough * 1000;
   const raiseFirst = isShort ? `first run: crm_attribute --name ${shellQuote(name)} --update ${2 * enough}; then ` : '';
 
   const message = `sbd does not trust the quorum device, because its sync_timeout in corosync.conf (${formatDuration(deviceTimeout)}) is longer than SBD_WATCHDOG_TIMEOUT in ${file} (${formatDuration(watchdog)}). This node may notice a lost quorum only after its peers consider it reset`;

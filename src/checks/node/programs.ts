@@ -31,7 +31,8 @@ export async function checkPrograms({ config, services, files }: NodeFacts): Pro
 
   const own = needs.map(async ([isNeeded, program, purpose, hint]): Promise<Finding[]> => {
     if (!isNeeded) return [];
-    if ((await Promise.all(searchPath.map(folder => files.type(`${folder}/${program}`)))).includes('file')) return [];
+    const types = await Promise.all(searchPath.map(folder => files.type(`${folder}/${program}`)));
+    if (types.includes('file')) return [];
     const message = `${program} is not installed, so muster cannot ${purpose}`;
     return [{ code: 'program-missing', severity: 'error', message, remedy: installHints[hint] }];
   });

@@ -42,7 +42,7 @@ async function wasStartedByMuster(daemon: string, { files }: NodeFacts): Promise
     .some(({ unit, foundActive, requestedMs }) => unit === daemon && !foundActive && requestedMs !== null);
 }
 
-/** A start passes no `limits`, and does not search. */
+/** `muster up` passes no `limits`, and does not search. */
 export async function checkOtherStarters(node: NodeFacts, limits?: Limits): Promise<Finding[]> {
   return limits ? describeOtherStarters(await findOtherStarters(node, limits), node) : [];
 }

@@ -14,8 +14,8 @@ export interface Reader extends Pick<Files, 'list'> {
   read(path: string): Promise<string | undefined>;
   /** Returns the real path of an executable file. */
   executable(path: string): Promise<string | undefined>;
-  /** True once the whole search has taken too long. */
-  isOverdue(): boolean;
+  /** Adds a failure and returns true once the whole search has taken too long. */
+  recordIfOverdue(): boolean;
   /** One sentence for each file that muster could not read. */
   readonly failures: ReadonlySet<string>;
 }
@@ -27,7 +27,7 @@ const searchTimeout: Milliseconds = 20_000;
 export function createReader(files: Files, { clock, signal }: Limits): Reader {
   const failures = new Set<string>();
   const deadline = clock.now() + searchTimeout;
-  // Each call that hangs blocks one of the four threads of Node.js, so the first one ends the search.
+  // Each call that hangs may block a thread of Node.js, so the first one ends the search.
   let hangs = false;
 
   async function attempt<Value>(path: string, ask: (path: string) => Promise<Value>): Promise<Value | undefined> {
@@ -54,7 +54,7 @@ export function createReader(files: Files, { clock, signal }: Limits): Reader {
 
   return {
     failures,
-    isOverdue() {
+    recordIfOverdue() {
       if (clock.now() < deadline) return false;
       failures.add(`the search did not end within ${formatDuration(searchTimeout)}`);
       return true;

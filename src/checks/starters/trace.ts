@@ -102,10 +102,6 @@ export class Tracer {
     this.actions.push({ stack, daemon });
   }
 
-  #isExhausted({ stack }: Frame): boolean {
-    return ++this.#steps > limits.steps || stack.length > limits.depth || this.#sources.reader.isOverdue();
-  }
-
   /** Follows commands that stand within the current one, as after `sh -c`. */
   #traceText(text: string, frame: Frame): Promise<void> {
     return this.#traceAll(parseShell(text, frame.stack.at(-1)?.line), frame);
@@ -113,8 +109,10 @@ export class Tracer {
 
   async #traceAll(statements: readonly Statement[], frame: Frame): Promise<void> {
     for (const statement of statements) {
+      this.#steps++;
+      const isOverLimit = this.#steps > limits.steps || frame.stack.length > limits.depth;
       // Whatever muster leaves unread may be work that the node needs.
-      if (this.#isExhausted(frame)) {
+      if (isOverLimit || this.#sources.reader.recordIfOverdue()) {
         this.#record(frame);
         return;
       }

@@ -314,7 +314,7 @@ export const quorumCauses = causes(ofCluster, {
 });
 
 function noCarrier({ missingCarrier: reason }: Collected): ReturnType<Find> {
-  return reason === undefined ? undefined : { seen: `ip address: ${reason}`, words: { carrier: reason } };
+  return reason === undefined ? undefined : { seen: `ip address: ${reason}`, values: { carrier: reason } };
 }
 
 function lostAddress(evidence: Evidence): ReturnType<Find> {
@@ -327,5 +327,5 @@ function lostAddress(evidence: Evidence): ReturnType<Find> {
   const address = links.map(line => /^\s*(?:addr|id)\s*=\s*(\S+)/.exec(line)?.[1]).find(Boolean);
   const { lines = [], cut = 0 } = outputOf(evidence, 'ip') ?? {};
   if (!address || lines.length === 0 || cut > 0 || lines.some(line => line.includes(` ${address}/`))) return undefined;
-  return { seen: `corosync-cfgtool: addr = ${address}; ip -brief address does not list it`, words: { address } };
+  return { seen: `corosync-cfgtool: addr = ${address}; ip -brief address does not list it`, values: { address } };
 }

@@ -109,7 +109,7 @@ function qdeviceSays(pattern: RegExp): Find {
 function inState(names: readonly string[], field: 'result' | 'activeState', value: string): Find {
   return ({ units }) => {
     const found = units.find(candidate => names.includes(candidate.unit) && candidate[field] === value);
-    return found && { seen: `${found.unit} ${factOf(found)}`, words: { unit: found.unit } };
+    return found && { seen: `${found.unit} ${factOf(found)}`, values: { unit: found.unit } };
   };
 }
 

@@ -1,4 +1,4 @@
-/** Spares monitoring the search for what resources need, while nothing has changed on a node that lacked nothing. */
+/** Caches the fact that all units which resources need are up, so that monitoring searches again only after a change. */
 import { hash } from 'node:crypto';
 import { cibPath } from '../../cluster/cib.ts';
 import { fstabPath } from '../../cluster/fstab.ts';

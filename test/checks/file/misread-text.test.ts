@@ -1,9 +1,10 @@
 import { expect, it } from 'vitest';
-import { checkStars } from '../../../src/checks/file/misread-text.ts';
+import { checkUnexpandedWildcards } from '../../../src/checks/file/misread-text.ts';
 import type { Finding } from '../../../src/messages/findings.ts';
 import { factsWith } from '../support/looked.ts';
 
-const starsIn = async (file: string): Promise<readonly Finding[]> => checkStars('error')(factsWith({ file }));
+const starsIn = async (file: string): Promise<readonly Finding[]> =>
+  checkUnexpandedWildcards(factsWith({ file }), 'error');
 const addCount = 'add `count:` with the number of matches that must be there';
 
 it.each([

@@ -33,6 +33,6 @@ test('says that a long search is incomplete', async () => {
   const clock = createVirtualClock();
   const reader = readerOf('text', clock);
   await clock.advance(20_000);
-  expect(reader.isOverdue()).toBe(true);
+  expect(reader.recordIfOverdue()).toBe(true);
   expect([...reader.failures]).toEqual(['the search did not end within 20s']);
 });

@@ -1,4 +1,4 @@
-/** Finds the configured mounts under a path. It never looks into them, because a dead mount would block. */
+/** Finds the configured mounts that hold a path. It never looks into them, because a dead mount would block. */
 import { dirname, resolve } from 'node:path';
 import { fstabPath, readFstab, type Mount } from '../../../cluster/fstab.ts';
 import { readMountTable } from '../../../cluster/mount-table.ts';

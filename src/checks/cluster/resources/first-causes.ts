@@ -24,17 +24,13 @@ export function firstCauses(scene: Scene): FirstCause[] {
   const waitsFor = new Map(down.map(resource => [resource, stoppedPrimariesOf(resource, scene)]));
   const open = new Set(stoppedOf(down, scene.view));
   const close = closing(open, waitsFor);
-  const stuck = scene.resources
-    .filter(resource => stuckOn(resource).length > 0)
-    .map(resource => {
-      open.delete(resource);
-      return {
-        reason: blocked(resource, scene),
-        resources: [resource.id],
-        followers: close([resource]),
-        isClusterWide: false,
-      };
-    });
+  const stuck: FirstCause[] = [];
+  for (const resource of scene.resources) {
+    if (stuckOn(resource).length === 0) continue;
+    open.delete(resource);
+    const followers = close([resource]);
+    stuck.push({ reason: blocked(resource, scene), resources: [resource.id], followers, isClusterWide: false });
+  }
   close(down.filter(resource => isMeantToStop(resource, scene)));
 
   const general = open.size > 0 ? clusterWideReason(scene) : undefined;
@@ -74,7 +70,7 @@ type WaitsFor = ReadonlyMap<WholeResource, readonly WholeResource[]>;
 
 /**
  * Returns a function that marks stopped resources, and all that depend on them, as explained by removing them from the
- * set `open`. That function returns how many it removed.
+ * set `unexplained`. That function returns how many it removed.
  */
 function closing(open: Set<WholeResource>, waitsFor: WaitsFor): (first: readonly WholeResource[]) => number {
   const pairs = [...waitsFor].flatMap(([follower, primaries]) => primaries.map(primary => ({ primary, follower })));

@@ -64,11 +64,10 @@ function locksAtShutdown({ options }: LiveCib): boolean {
 type Stop = Pick<LossQuestion, 'losesQuorum'> & { readonly node: string };
 type Words = Pick<Reason, 'message' | 'remedy'>;
 
-/** Compares the two futures, so that a resource that is down or moving anyway does not count against the stop. */
+/** Compares two simulations, so that a resource that is down or moving anyway does not count against the stop. */
 function lossesOf(before: CrmView, after: Scene, stop: Stop): Loss[] {
-  const running = new Map(
-    wholeResources(before).flatMap(resource => (resource.runsNowhere ? [] : [[resource.id, resource] as const])),
-  );
+  const runningBefore = wholeResources(before).filter(({ runsNowhere }) => !runsNowhere);
+  const running = new Map(runningBefore.map(resource => [resource.id, resource]));
   const isLost = (resource: WholeResource) => {
     const was = running.get(resource.id);
     // The connection to a remote node is a resource with the name of that node.

@@ -192,7 +192,7 @@ const ranking: readonly Exclusion['by'][] = [
 ];
 
 function withoutNode(resource: WholeResource, exclusions: readonly Exclusion[]): Reason | typeof onPurpose | undefined {
-  // A standby explains nothing if another node is free except for a rival.
+  // A standby is not the reason if only a negative colocation keeps the resource from another node.
   const hasRival = exclusions.some(({ by }) => by === 'rival');
   const telling = hasRival ? exclusions.filter(({ by }) => by !== 'standby') : exclusions;
   const [first] = telling.toSorted((exclusion, other) => ranking.indexOf(exclusion.by) - ranking.indexOf(other.by));

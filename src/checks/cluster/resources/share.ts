@@ -23,7 +23,7 @@ export function runningElsewhere(node: string, resources: readonly WholeResource
   return resources.filter(resource => !resource.runsNowhere && !resource.isDisabled && !isActiveOn(node, resource));
 }
 
-/** True if crm_mon shows any sign that this node cannot do its share. Only then is the CIB worth reading. */
+/** True if crm_mon shows any hint that this node cannot take over a resource. Only then is the CIB worth reading. */
 export function showsTroubleOn(node: string, view: CrmView): boolean {
   if (view.withFailedProbe.includes(node) || mayHaveMeasuredBan(node, view)) return true;
   if (view.nodes.some(({ name, health, standby_onfail }) => name === node && (health === 'red' || standby_onfail)))
