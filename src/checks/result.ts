@@ -45,6 +45,12 @@ export interface Checked {
   readonly cannotKnow?: true;
 }
 
+/** A check that gave no answer, as `muster status` lists it. */
+export interface Unchecked {
+  readonly subject: string;
+  readonly reason: string;
+}
+
 /** True if the check as a whole has timed out or crashed. */
 export function isUnfinished({ failure, cannotKnow }: Checked): boolean {
   return failure !== undefined && !cannotKnow;

@@ -1,4 +1,5 @@
 /** The status as JSON and as metrics. */
+import type { Unchecked } from '../checks/result.ts';
 import type { FailCount } from '../cluster/crm-mon.ts';
 import type { Choice } from '../checks/cluster/resources/choices.ts';
 import { checkStatus } from '../messages/exit-status.ts';
@@ -10,7 +11,7 @@ import { attentionOf, type Attention } from '../report/phrases/outcome.ts';
 import type { FailedUnit } from './failed-units.ts';
 import { firstWordOf, headlineOf } from './headline.ts';
 import { healthOf, type Level } from './health.ts';
-import { needsReboot, type LiveDaemon, type StatusView, type Unchecked } from './view.ts';
+import { needsReboot, type LiveDaemon, type StatusView } from './view.ts';
 import type { WaitingUnit } from './waiting-units.ts';
 
 /** The output of `muster status --format json`. Other programs parse it, so its keys must stay compatible. */

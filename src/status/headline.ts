@@ -119,10 +119,10 @@ export function headlineOf(view: StatusView): Headline {
  * failure after a successful run, or else from this boot's last run.
  */
 function knownCause(
-  { report, bootId, fall }: StatusView,
+  { report, bootId, laterFailure }: StatusView,
   then: string,
 ): Pick<Headline, 'reason' | 'remedy'> | undefined {
-  if (fall) return { reason: fall.reason, remedy: `${fall.remedy}; then: ${then}` };
+  if (laterFailure) return { reason: laterFailure.reason, remedy: `${laterFailure.remedy}; then: ${then}` };
   const cause = report?.diagnosis?.cause;
   if (!cause || report.bootId !== bootId) return undefined;
   return { reason: `in the last run, ${withCode(cause)}`, remedy: report.advice || then };
@@ -292,7 +292,7 @@ function adviceToStart({ bootUnit, daemons, isDisabled, commands }: StatusView):
 
 /** Makes a headline from the daemons that do not work, such as `corosync and pacemaker are inactive`. */
 function byDaemons(view: StatusView, bad: readonly LiveDaemon[]): Headline {
-  const { daemons, fall } = view;
+  const { daemons, laterFailure } = view;
   const stack = daemons.filter(({ unit }) => [corosync, pacemaker, pacemakerRemote].includes(unit));
   const isDown = stack.length > 0 && stack.every(({ active }) => active === 'inactive');
 
@@ -302,7 +302,11 @@ function byDaemons(view: StatusView, bad: readonly LiveDaemon[]): Headline {
   });
 
   const head = headline(view, isDown ? 'down' : 'not-working', isDown ? 'doubtful' : 'bad', facts.join('; '));
-  return { ...head, reason: fall?.reason ?? '', remedy: `${fall ? `${fall.remedy}; then: ` : ''}${remedyFor(bad)}` };
+  return {
+    ...head,
+    reason: laterFailure?.reason ?? '',
+    remedy: `${laterFailure ? `${laterFailure.remedy}; then: ` : ''}${remedyFor(bad)}`,
+  };
 }
 
 function remedyFor(bad: readonly LiveDaemon[]): string {

@@ -19,7 +19,8 @@ import type { ClusterFacts, ReadinessLook } from '../services/readiness.ts';
 import { endOf, whyServiceDown } from '../systemd/failures.ts';
 import type { UnitDetails } from '../systemd/properties.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { inTime, type Inspection } from './inspection.ts';
+import { runCheckWithTimeout } from '../checks/time-limit.ts';
+import type { Inspection } from './inspection.ts';
 import type { BootFailure, BootUnit, LiveDaemon, StatusView } from './view.ts';
 
 export type UnitsView = Pick<
@@ -197,7 +198,7 @@ async function inspectDaemon(unit: string, config: Config | undefined, inspectio
 
   const readiness = isUp(state) ? builtInReadiness(unit, config, ports) : undefined;
   if (readiness === undefined) return { daemon };
-  const answer = await inTime(inspection, ({ signal }) => readiness.look(signal));
+  const answer = await runCheckWithTimeout(inspection, ({ signal }) => readiness.look(signal));
   return withReadiness(daemon, answer, inspection);
 }
 
@@ -215,9 +216,9 @@ function builtInReadiness(unit: string, config: Config | undefined, ports: Ports
 
 /** Adds the answer of a readiness check to the daemon. `answer` is undefined if the check took too long. */
 function withReadiness(daemon: LiveDaemon, answer: ReadinessLook | undefined, inspection: Inspection): DaemonCheck {
-  const { caller, patience } = inspection;
+  const { caller, timeoutMs } = inspection;
   const cluster = answer?.cluster;
-  const reason = answer?.reason ?? `no answer within ${formatDuration(patience)}: it hangs, or this node is too busy`;
+  const reason = answer?.reason ?? `no answer within ${formatDuration(timeoutMs)}: it hangs, or this node is too busy`;
   if (answer?.status === 'met') return { daemon: { ...daemon, ready: true, detail: reason }, cluster, answer };
 
   // A failed check means "not ready" only for root, because the cluster daemons do not answer other users.

@@ -28,7 +28,7 @@ import type { FileView, StatusView } from './view.ts';
 import { inspectWaitingUnits, nothingWaits, warnOfLeftDown } from './waiting-units.ts';
 
 /** How long `muster status` waits for a daemon's answer. A busy daemon must not count as one that hangs. */
-const patience: Milliseconds = 5000;
+const timeoutMs: Milliseconds = 5000;
 
 /**
  * Gathers the node's status once, and reports on stderr what it cannot see. Pass `forecast` to reuse a recent
@@ -57,16 +57,24 @@ export async function inspectNode(
   const stored = { host, bootId, file: await fileViewOf(caller, loaded), optional, crashes, commands, ...lastRun };
 
   const asking = caller.withPortsToLook(async ports => {
-    const inspection = { caller, ports, signal, patience, ...manner };
+    const inspection = { caller, ports, signal, timeoutMs, ...manner };
     const [units, rechecks, nextBoot, { waiting, stopped, leftDown }] = await Promise.all([
       inspectUnits(config, inspection).then(seen => withNeeds(seen, loaded, inspection)),
       ended && config ? recheck(ended, config, inspection) : [],
       config && !lastRun.running ? forecastIfRunning(config, inspection, forecast) : undefined,
       caller.bus === 'system' ? inspectWaitingUnits(ports) : nothingWaits,
     ]);
-    const fall = ended && (await diagnoseLaterFailure(ended, units.daemons, inspection));
+    const laterFailure = ended && (await diagnoseLaterFailure(ended, units.daemons, inspection));
     const disabled = config && caller.usesBootFile && (await isClusterDisabled(config, ports));
-    const live = { ...units, rechecks, fall, nextBoot, waiting, isDisabled: disabled === true, sawSystemd: true };
+    const live = {
+      ...units,
+      rechecks,
+      laterFailure,
+      nextBoot,
+      waiting,
+      isDisabled: disabled === true,
+      sawSystemd: true,
+    };
     // A run in progress may still request the units.
     const obstacles = [...units.obstacles, ...warnOfLeftDown(lastRun.running ? [] : leftDown)];
     return withEvidence({ ...stored, ...live, obstacles, stoppedUnits: stopped }, inspection);

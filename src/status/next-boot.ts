@@ -1,3 +1,4 @@
+/** Runs the forecast and the other checks, as far as the rights and the options of the caller allow. */
 import type { Config } from '../config/config.ts';
 import { createRejoinGuard } from '../engine/guard.ts';
 import type { BootQuestion } from '../checks/boot/boot-node.ts';
@@ -6,8 +7,17 @@ import { look } from '../checks/node-facts.ts';
 import { findingsByHand } from '../checks/run.ts';
 import { cannotTell } from '../checks/verdict.ts';
 import type { NextBoot } from '../outlook/next-boot.ts';
-import { readLastBootRun } from '../report/history.ts';
-import type { Observer } from './observer.ts';
+import type { Ports } from '../ports.ts';
+import { readLastBootRun, type History } from '../report/history.ts';
+
+interface Observer {
+  readonly host: Omit<Ports, 'systemd'>;
+  readonly bus: 'system' | 'user';
+  readonly isPrivileged: boolean;
+  /** False with `--config` or `--user`. */
+  readonly usesBootFile: boolean;
+  readonly history: History;
+}
 
 type How = Pick<BootQuestion, 'ports' | 'signal' | 'isThorough'>;
 

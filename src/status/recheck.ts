@@ -14,11 +14,12 @@ import { dateOf } from '../lib/iso-time.ts';
 import { missedPrerequisites } from '../report/phrases/outcome.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { inTime, type Inspection } from './inspection.ts';
+import { runCheckWithTimeout } from '../checks/time-limit.ts';
+import type { Inspection } from './inspection.ts';
 import { guardOf } from './node-files.ts';
 import type { Recheck, StatusView } from './view.ts';
 
-const patience: Milliseconds = 3000;
+const timeoutMs: Milliseconds = 3000;
 
 /**
  * Checks again the prerequisites that the last run missed, or else the cause of its failure. Returns an empty list if
@@ -26,7 +27,7 @@ const patience: Milliseconds = 3000;
  */
 export async function recheck(report: Report, config: Config, inspection: Inspection): Promise<Recheck[]> {
   const attempt = (perform: (bounded: Inspection) => Promise<Recheck | undefined>) =>
-    inTime({ ...inspection, patience }, perform).catch(logError);
+    runCheckWithTimeout({ ...inspection, timeoutMs }, perform).catch(logError);
 
   const checks = missedPrerequisites(report).map(async missed => {
     const seen = await attempt(bounded => recheckPrerequisite(missed, config, bounded));
@@ -114,7 +115,7 @@ export async function diagnoseLaterFailure(
   report: Report,
   daemons: StatusView['daemons'],
   { ports, signal }: Inspection,
-): Promise<StatusView['fall']> {
+): Promise<StatusView['laterFailure']> {
   const worked = report.services.filter(({ state }) => state === 'ready').map(({ unit }) => unit);
   const culprit = daemons.find(({ unit, active }) => active === 'failed' && worked.includes(unit))?.unit;
   if (culprit === undefined || report.exitCode !== 0) return undefined;

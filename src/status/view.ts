@@ -1,4 +1,5 @@
 /** The facts about a node from which `muster status` makes its answer. */
+import type { Unchecked } from '../checks/result.ts';
 import type { FailCount } from '../cluster/crm-mon.ts';
 import { describeCrashes } from '../checks/cluster/node-evidence.ts';
 import type { Choice } from '../checks/cluster/resources/choices.ts';
@@ -51,7 +52,7 @@ export interface StatusView {
   /** True if the cluster is down here because somebody has stopped or disabled it. */
   readonly isStoppedOnPurpose?: boolean;
   /** The cause and the remedy, if a service has failed since a run that went well. */
-  readonly fall?: { readonly reason: string; readonly remedy: string } | undefined;
+  readonly laterFailure?: { readonly reason: string; readonly remedy: string } | undefined;
   /** Whether the node would start after a reboot. muster predicts that only while the cluster runs on this node. */
   readonly nextBoot?: NextBoot | undefined;
   /** The units that wait for the cluster. */
@@ -64,11 +65,6 @@ export interface StatusView {
   readonly isDisabled?: boolean;
   /** The results of checking again the prerequisites that this boot's last run missed, or the cause of its failure. */
   readonly rechecks: readonly Recheck[];
-}
-
-export interface Unchecked {
-  readonly subject: string;
-  readonly reason: string;
 }
 
 export interface Recheck {

@@ -3,7 +3,9 @@ import { findNeeds } from '../../checks/cluster/needs/find-needs.ts';
 import { isMissing, lateUntil, type Need } from '../../checks/cluster/needs/need.ts';
 import { askScene } from '../../checks/cluster/resources/ask-scene.ts';
 import { look } from '../../checks/node-facts.ts';
+import type { Unchecked } from '../../checks/result.ts';
 import { standingObstacles } from '../../checks/standing-alarms.ts';
+import { runCheckWithTimeout } from '../../checks/time-limit.ts';
 import { askFailedStarts, type FailedStart } from '../../cluster/failed-starts.ts';
 import { pacemaker } from '../../cluster/units.ts';
 import { awaitedUnits } from '../../config/prerequisite-units.ts';
@@ -11,17 +13,24 @@ import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { messageOf } from '../../lib/text.ts';
 import type { Obstacle } from '../../messages/findings.ts';
 import { wallTimeOf } from '../../outlook/changes.ts';
-import { inTime, type Inspection } from '../inspection.ts';
-import type { StatusView } from '../view.ts';
+import type { Ports } from '../../ports.ts';
 import { isStillSound, readInputs, rememberSound } from './cache.ts';
 import { explainNeeds, type NeedsQuestion } from './obstacles.ts';
 
 /** This is longer than a name server may take to fail. */
-const patience: Milliseconds = 8000;
+const timeoutMs: Milliseconds = 8000;
 
 const subject = 'what the resources need';
 
-type NeedsView = Pick<StatusView, 'obstacles' | 'unchecked'>;
+interface Inspection {
+  readonly ports: Ports;
+  readonly signal: AbortSignal;
+}
+
+interface NeedsView {
+  readonly obstacles: readonly Obstacle[];
+  readonly unchecked?: readonly Unchecked[];
+}
 
 /** Returns all obstacles of the node. It rejects only on abort. */
 export async function inspectNeeds(question: NeedsQuestion, inspection: Inspection): Promise<NeedsView> {
@@ -34,8 +43,10 @@ export async function inspectNeeds(question: NeedsQuestion, inspection: Inspecti
 
 async function findInTime(question: NeedsQuestion, inspection: Inspection): Promise<NeedsView> {
   try {
-    const obstacles = await inTime({ ...inspection, patience }, bounded => findObstacles(question, bounded));
-    if (obstacles === undefined) throw new Error(`no answer within ${formatDuration(patience)}`);
+    const obstacles = await runCheckWithTimeout({ ...inspection, timeoutMs }, bounded =>
+      findObstacles(question, bounded),
+    );
+    if (obstacles === undefined) throw new Error(`no answer within ${formatDuration(timeoutMs)}`);
     return { obstacles };
   } catch (error) {
     inspection.signal.throwIfAborted();

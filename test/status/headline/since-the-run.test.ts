@@ -32,7 +32,7 @@ describe('a node on which corosync runs without pacemaker', () => {
     ['needs no run to be told what to do', { report: undefined }, { state: 'stranded', reason: '', remedy: usual }],
     [
       'has the cause of a later failure, whose repair comes first',
-      { fall: { reason: 'it was fenced [fenced]', remedy: 'reboot' } },
+      { laterFailure: { reason: 'it was fenced [fenced]', remedy: 'reboot' } },
       { reason: 'it was fenced [fenced]', remedy: `reboot; then: ${usual}` },
     ],
     [
