@@ -19,19 +19,29 @@ export interface Provided {
 }
 
 /**
- * Lists the paths, addresses, links and units that each cluster resource provides. `drbd` holds the texts of DRBD's
+ * Lists the paths, addresses, links and units that each cluster resource provides. `drbdConfigs` holds the texts of DRBD's
  * configuration files, which name the devices of DRBD resources.
  */
-export function clusterProvides(cib: Cib | undefined, drbd: readonly string[] = []): Provided[] {
+export function clusterProvides(cib: Cib | undefined, drbdConfigs: readonly string[] = []): Provided[] {
   return (cib?.resources ?? []).map(by => {
     const type = by.agent.split(':').at(-1) ?? '';
     const value = (name: string) => by.parameters.get(name) ?? '';
-    const paths = pathsOf(type, value, drbd);
-    return { by, paths, addresses: addressesOf(by), links: linksOf(type, value), units: unitsOfResource(by) };
+    const paths = listProvidedPaths(type, value, drbdConfigs);
+    return {
+      by,
+      paths,
+      addresses: listProvidedAddresses(by),
+      links: listProvidedLinks(type, value),
+      units: unitsOfResource(by),
+    };
   });
 }
 
-function pathsOf(type: string, value: (name: string) => string, drbd: readonly string[]): Provided['paths'] {
+function listProvidedPaths(
+  type: string,
+  value: (name: string) => string,
+  drbdConfigs: readonly string[],
+): Provided['paths'] {
   switch (type) {
     case 'Filesystem':
       return [value('directory')].flatMap(path => simplifyPath(path) ?? []);
@@ -42,7 +52,7 @@ function pathsOf(type: string, value: (name: string) => string, drbd: readonly s
     case 'LVM-activate':
       return volumePaths(value('vgname') || value('volgrpname'), value('lvname'));
     case 'drbd':
-      return value('drbd_resource') ? drbdPaths(value('drbd_resource'), drbd) : [];
+      return value('drbd_resource') ? drbdPaths(value('drbd_resource'), drbdConfigs) : [];
     case 'crypt':
       return mappedPaths(value('crypt_dev'));
     case 'vdo-vol':
@@ -115,14 +125,14 @@ const addressParameters: Readonly<Record<string, string>> = {
   'openstack-virtual-ip': 'ip',
 };
 
-function addressesOf({ agent, parameters }: Resource): string[] {
+function listProvidedAddresses({ agent, parameters }: Resource): string[] {
   const [standard, , type = ''] = agent.split(':');
   const text = standard === 'ocf' ? (parameters.get(addressParameters[type] ?? '') ?? '') : '';
   const address = canonicalAddress(text.split('/')[0] ?? '');
   return address === undefined ? [] : [address];
 }
 
-function linksOf(type: string, value: (name: string) => string): string[] {
+function listProvidedLinks(type: string, value: (name: string) => string): string[] {
   if (type === 'iface-vlan') return [value('vlan_name') || `${value('vlan_interface')}.${value('vlan_id')}`];
   return type === 'iface-bridge' ? [value('bridge_name')] : [];
 }
@@ -147,11 +157,11 @@ export async function readDrbd(files: Ports['files']): Promise<readonly string[]
 
 /** Returns the DRBD settings of a resource or of one host, or an empty string if there are none. */
 export function drbdSection(texts: readonly string[], keyword: 'resource' | 'on', name: string): string {
-  return texts.map(text => sectionOf(text, `${keyword}\\s+"?${escapeExpression(name)}"?`)).find(Boolean) ?? '';
+  return texts.map(text => extractSection(text, `${keyword}\\s+"?${escapeExpression(name)}"?`)).find(Boolean) ?? '';
 }
 
 /** Returns the text in the braces after `head`, including nested braces, or an empty string if `head` is missing. */
-function sectionOf(text: string, head: string): string {
+function extractSection(text: string, head: string): string {
   const plain = text.replaceAll(/#.*$/gm, '');
   const begin = new RegExp(`\\b${head}\\s*\\{`).exec(plain);
   if (!begin) return '';

@@ -16,12 +16,12 @@ import { isReason, isUnfinished, type Checked } from './result.ts';
 export const memoPath = '/run/muster/checked.json';
 
 /** No file shows a change in the name service or in the running firewall. */
-const lifetime: Milliseconds = 3_600_000;
-const lifetimeOfDoubt: Milliseconds = 600_000;
+const lifetimeMs: Milliseconds = 3_600_000;
+const uncertainLifetimeMs: Milliseconds = 600_000;
 /** A check that did not finish gets more time, but monitoring must still end within its 20 seconds. */
-const retryPatience: Milliseconds = 12_000;
+const retryTimeoutMs: Milliseconds = 12_000;
 /** After this many tries in a row, a check that hangs no longer delays every call. */
-const maxAttempts = 3;
+const maxUnfinished = 3;
 
 /** systemd makes this folder anew at each reload, so it stands for all unit files and their links. */
 const generatorFolder = '/run/systemd/generator';
@@ -29,83 +29,85 @@ const generatorFolder = '/run/systemd/generator';
 /** When a path last changed. `directory` means that only its existence matters, and `stale` invalidates the cache. */
 type Stamp = Milliseconds | 'directory' | 'stale';
 
-interface Entry {
+interface CacheEntry {
   readonly checked: Checked;
   readonly expiresAt: Milliseconds;
   /** How often in a row the check has not come to its end. */
   readonly attempts: number;
 }
 
-export interface Memo {
+interface CheckResultCache {
   /** A hash of the inputs other than files, such as the addresses of the node. */
   readonly situation: string;
   /** The time of the wall clock before the first of its checks. */
   readonly createdAt: Milliseconds;
   readonly expiresAt: Milliseconds;
   readonly stamps: Readonly<Record<string, Stamp>>;
-  readonly entries: readonly Entry[];
+  readonly entries: readonly CacheEntry[];
 }
 
 /** Returns an empty cache if an input has changed. A thorough forecast also starts empty, and so refreshes the cache. */
-export async function openMemo(node: BootNode): Promise<Memo> {
+export async function openMemo(node: BootNode): Promise<CheckResultCache> {
   const { clock } = node.ports;
   const reading = node.isThorough ? undefined : readIfCurrent(node.ports).catch(logError);
-  const [situation, stored] = await Promise.all([situationOf(node), reading]);
+  const [situation, stored] = await Promise.all([hashNonFileInputs(node), reading]);
   if (stored?.situation === situation) return stored;
   const createdAt = clock.wallTime().getTime();
-  return { situation, createdAt, expiresAt: clock.now() + lifetime, stamps: {}, entries: [] };
+  return { situation, createdAt, expiresAt: clock.now() + lifetimeMs, stamps: {}, entries: [] };
 }
 
 /** Runs the checks that have no cached result, so that a busy node gets further with each call. */
-export async function runWithMemo<Row extends Pick<Checked, 'subject'>>(
-  memo: Memo,
-  rows: readonly Row[],
+export async function runWithMemo<Check extends Pick<Checked, 'subject'>>(
+  cache: CheckResultCache,
+  checks: readonly Check[],
   node: BootNode,
-  run: (rows: readonly Row[], node: BootNode) => Promise<Checked[]>,
+  run: (checks: readonly Check[], node: BootNode) => Promise<Checked[]>,
 ): Promise<Checked[]> {
   const { files, clock } = node.ports;
   const now = clock.now();
-  const reused = memo.entries.filter(({ expiresAt }) => now < expiresAt);
-  const due = rows.filter(({ subject }) => !reused.some(({ checked }) => checked.subject === subject));
+  const reused = cache.entries.filter(({ expiresAt }) => now < expiresAt);
+  const due = checks.filter(({ subject }) => !reused.some(({ checked }) => checked.subject === subject));
   if (due.length === 0) return reused.map(({ checked }) => checked);
 
-  const stamps = { ...memo.stamps };
+  const stamps = { ...cache.stamps };
   stamps[generatorFolder] ??= await readChangeTime(generatorFolder, files);
-  const ports = { ...node.ports, files: stampingFiles(stamps, memo.createdAt, node.ports) };
-  const patience = due.some(({ subject }) => attemptsOf(subject, memo) > 0) ? retryPatience : node.patience;
+  const ports = { ...node.ports, files: trackFileReads(stamps, cache.createdAt, node.ports) };
+  const patience = due.some(({ subject }) => countUnfinished(subject, cache) > 0) ? retryTimeoutMs : node.patience;
   const fresh = await run(due, { ...(await bootNodeOf({ ...node, ports })), patience });
   node.signal.throwIfAborted();
 
-  const entries = [...reused, ...fresh.map(checked => createEntry(checked, memo, now))];
-  const text = JSON.stringify({ ...memo, stamps, entries } satisfies Memo);
+  const entries = [...reused, ...fresh.map(checked => createEntry(checked, cache, now))];
+  const text = JSON.stringify({ ...cache, stamps, entries } satisfies CheckResultCache);
   if (node.isClusterUp) await files.write(memoPath, text, 0o600).catch(logError);
   return entries.map(({ checked }) => checked);
 }
 
-function attemptsOf(subject: string, { entries }: Memo): number {
+function countUnfinished(subject: string, { entries }: CheckResultCache): number {
   return entries.find(({ checked }) => checked.subject === subject)?.attempts ?? 0;
 }
 
-function createEntry(checked: Checked, memo: Memo, now: Milliseconds): Entry {
+function createEntry(checked: Checked, cache: CheckResultCache, now: Milliseconds): CacheEntry {
   const isInterrupted = isUnfinished(checked) || checked.results.some(result => 'interruption' in result);
-  const attempts = isInterrupted ? attemptsOf(checked.subject, memo) + 1 : 0;
-  return { checked, attempts, expiresAt: now + lifetimeOf(checked, attempts) };
+  const attempts = isInterrupted ? countUnfinished(checked.subject, cache) + 1 : 0;
+  return { checked, attempts, expiresAt: now + chooseLifetime(checked, attempts) };
 }
 
-function lifetimeOf({ results, failure }: Checked, attempts: number): Milliseconds {
+function chooseLifetime({ results, failure }: Checked, attempts: number): Milliseconds {
   // A check that has raised an alarm runs each time, so that any repair ends the alarm.
   if (results.some(isReason)) return 0;
-  if (attempts > 0 && attempts < maxAttempts) return 0;
+  if (attempts > 0 && attempts < maxUnfinished) return 0;
   const isUncertain = failure !== undefined || results.some(result => 'doubt' in result);
-  return isUncertain ? lifetimeOfDoubt : lifetime;
+  return isUncertain ? uncertainLifetimeMs : lifetimeMs;
 }
 
-async function readIfCurrent({ files, clock }: Ports): Promise<Memo | undefined> {
+async function readIfCurrent({ files, clock }: Ports): Promise<CheckResultCache | undefined> {
   // Version 0.4.0 has stored other fields here.
-  const memo = JSON.parse((await files.read(memoPath, Infinity)) ?? '{}') as Memo | { readonly entries?: never };
-  if (memo.entries === undefined || clock.now() >= memo.expiresAt) return undefined;
-  const comparisons = Object.entries(memo.stamps).map(([path, stamp]) => isUnchanged(path, stamp, files));
-  return (await Promise.all(comparisons)).includes(false) ? undefined : memo;
+  const cache = JSON.parse((await files.read(memoPath, Infinity)) ?? '{}') as
+    | CheckResultCache
+    | { readonly entries?: never };
+  if (cache.entries === undefined || clock.now() >= cache.expiresAt) return undefined;
+  const comparisons = Object.entries(cache.stamps).map(([path, stamp]) => isUnchanged(path, stamp, files));
+  return (await Promise.all(comparisons)).includes(false) ? undefined : cache;
 }
 
 async function isUnchanged(path: string, stamp: Stamp, files: Files): Promise<boolean> {
@@ -113,7 +115,7 @@ async function isUnchanged(path: string, stamp: Stamp, files: Files): Promise<bo
   return (await readChangeTime(path, files)) === stamp;
 }
 
-async function situationOf(node: BootNode): Promise<string> {
+async function hashNonFileInputs(node: BootNode): Promise<string> {
   const [daemon, links, settings] = await Promise.all([
     node.unit(node.lastDaemon),
     linksNow(node).catch(logErrorAndUse([])),
@@ -131,7 +133,7 @@ function readChangeTime(path: string, files: Files): Promise<Milliseconds> {
 }
 
 /** Wraps the file port, so that it records the change time of each path in `stamps` before reading it. */
-function stampingFiles(stamps: Record<string, Stamp>, createdAt: Milliseconds, { files, clock }: Ports): Files {
+function trackFileReads(stamps: Record<string, Stamp>, createdAt: Milliseconds, { files, clock }: Ports): Files {
   // The times in these file systems say nothing about the next boot.
   const needsStamp = (path: string) =>
     !/^\/(proc|sys|run)\//.test(path) && (stamps[path] ?? 'directory') === 'directory';

@@ -24,7 +24,7 @@ export interface NodeFacts {
   /** Reads files exactly as they were saved. */
   readonly saved: Pick<Ports['files'], 'read' | 'list'>;
   /** Caches the result of `compute` under `key`, so that all checks share one lookup. */
-  readonly once: <Answer>(key: string, ask: () => Promise<Answer>) => Promise<Answer>;
+  readonly once: <Answer>(key: string, compute: () => Promise<Answer>) => Promise<Answer>;
   cib(): Promise<Cib | undefined>;
   quorum(): Promise<QuorumOptions>;
   /**
@@ -51,7 +51,7 @@ export type NodeFactsPorts = Pick<Ports, 'files'> & {
  */
 export type FindingCheck = (node: NodeFacts) => Promise<readonly Finding[]> | readonly Finding[];
 
-interface LookOptions {
+interface NodeFactsOptions {
   /** Once this signal aborts, muster sends no new request, and a running check ends with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
   /**
@@ -69,15 +69,15 @@ interface LookOptions {
 export function look(
   config: Config,
   { systemd, files }: NodeFactsPorts,
-  { signal, known, network }: LookOptions = {},
+  { signal, known, network }: NodeFactsOptions = {},
 ): NodeFacts {
-  const answers = new Map<string, Promise<unknown>>();
-  for (const [unit, facts] of known ?? []) answers.set(`unit ${unit}`, Promise.resolve(facts));
+  const cache = new Map<string, Promise<unknown>>();
+  for (const [unit, facts] of known ?? []) cache.set(`unit ${unit}`, Promise.resolve(facts));
 
-  const once = <Answer>(key: string, ask: () => Promise<Answer>) => {
+  const cached = <Answer>(key: string, compute: () => Promise<Answer>) => {
     signal?.throwIfAborted();
-    if (!answers.has(key)) answers.set(key, ask());
-    return answers.get(key) as Promise<Answer>;
+    if (!cache.has(key)) cache.set(key, compute());
+    return cache.get(key) as Promise<Answer>;
   };
   const read = async (path: string, limit?: number) => asMeant(path, await files.read(path, limit));
 
@@ -86,25 +86,25 @@ export function look(
     services: config.services.map(({ unit }) => unit),
     files: { ...files, read },
     saved: files,
-    once,
-    cib: () => once('CIB', () => readCib({ read })),
+    once: cached,
+    cib: () => cached('CIB', () => readCib({ read })),
     quorum: async () => quorumOptions((await readCorosyncConf({ read })) ?? ''),
     async addressesOf(host) {
-      const hosts = (await once('hosts', () => read('/etc/hosts'))) ?? '';
+      const hosts = (await cached('hosts', () => read('/etc/hosts'))) ?? '';
       return network && signal ? resolvedAddresses(host, hosts, network, signal) : knownAddresses(host, hosts);
     },
-    unit: async unit => once(`unit ${unit}`, () => systemd.unit(unit)),
-    settings: async unit => once(`settings ${unit}`, () => systemd.settings(unit)),
+    unit: async unit => cached(`unit ${unit}`, () => systemd.unit(unit)),
+    settings: async unit => cached(`settings ${unit}`, () => systemd.settings(unit)),
     async order(unit, direction) {
-      const hasAllProperties = answers.has(`unit ${unit}`);
-      if (!hasAllProperties) return once(`${direction} ${unit}`, () => systemd.order(unit, direction));
-      const facts = await once(`unit ${unit}`, () => systemd.unit(unit));
+      const hasAllProperties = cache.has(`unit ${unit}`);
+      if (!hasAllProperties) return cached(`${direction} ${unit}`, () => systemd.order(unit, direction));
+      const facts = await cached(`unit ${unit}`, () => systemd.unit(unit));
       return facts[direction];
     },
     async states(names) {
       if (names.length === 0) return new Map();
       const asked = [...new Set(names)].sort();
-      const listed = await once(`states ${asked.join(' ')}`, () => systemd.list(asked));
+      const listed = await cached(`states ${asked.join(' ')}`, () => systemd.list(asked));
       return new Map(listed.map(state => [state.name, state]));
     },
   };
@@ -113,9 +113,9 @@ export function look(
 /** Works like `flatMap` for an asynchronous function, which it calls for all items in parallel. */
 export async function collect<Item, Found = Finding>(
   items: readonly Item[],
-  ask: (item: Item) => Promise<readonly Found[]>,
+  compute: (item: Item) => Promise<readonly Found[]>,
 ): Promise<Found[]> {
-  return (await Promise.all(items.map(ask))).flat();
+  return (await Promise.all(items.map(compute))).flat();
 }
 
 /**
@@ -145,17 +145,21 @@ export async function loadEnabled(systemd: Pick<Systemd, 'list' | 'unitFiles'>):
 const shutdownTarget = /^(shutdown|umount|final|reboot|poweroff|halt|kexec|exit|soft-reboot)\.target$/;
 
 /**
- * Finds the `units` that systemd starts after one of the units in `firsts`, directly or through others. Maps each to
+ * Finds the `units` that systemd starts after one of the units in `earlierUnits`, directly or through others. Maps each to
  * the shortest chain of Before= dependencies that leads to it.
  */
-export async function waysFrom(firsts: readonly string[], units: readonly string[], node: NodeFacts): Promise<Ways> {
+export async function waysFrom(
+  earlierUnits: readonly string[],
+  units: readonly string[],
+  node: NodeFacts,
+): Promise<Ways> {
   const found: Ways = new Map();
   if (units.length === 0) return found;
 
   // Search forwards along Before=, which reaches few units. Searching backwards along After= would visit nearly every
   // unit of the boot.
   const next = async (name: string) => (await node.order(name, 'before')).filter(other => !shutdownTarget.test(other));
-  const orders = await Promise.all(firsts.map(first => walk([first], level => Promise.all(level.map(next)))));
+  const orders = await Promise.all(earlierUnits.map(first => walk([first], level => Promise.all(level.map(next)))));
   const down = await factsOfThoseDown(units, node);
 
   for (const unit of units) {
@@ -163,8 +167,8 @@ export async function waysFrom(firsts: readonly string[], units: readonly string
       // systemd unloads an inactive unit that nothing pulls in, so it is missing from other units' Before=. Check its
       // own After= too.
       const before = down.get(unit)?.after.find(other => order.has(other));
-      const way = order.get(unit) ?? order.get(before ?? '')?.concat(unit);
-      if (way && way.length < (found.get(unit)?.length ?? Infinity)) found.set(unit, way);
+      const chain = order.get(unit) ?? order.get(before ?? '')?.concat(unit);
+      if (chain && chain.length < (found.get(unit)?.length ?? Infinity)) found.set(unit, chain);
     }
   }
   return found;
@@ -198,11 +202,11 @@ export async function stopsAfter(
     });
     return Promise.all(beyond);
   };
-  const ways = await walk([unit], next, found => units.every(name => found.has(name)));
+  const chains = await walk([unit], next, found => units.every(name => found.has(name)));
 
   // systemd unloads an inactive unit that nothing pulls in, so it is missing from other units' After=. Check its own
   // Before= too.
-  const others = units.filter(name => !ways.has(name));
+  const others = units.filter(name => !chains.has(name));
   const down = await factsOfThoseDown(others, node);
-  return new Set(units.filter(name => ways.has(name) || down.get(name)?.before.some(other => passed.has(other))));
+  return new Set(units.filter(name => chains.has(name) || down.get(name)?.before.some(other => passed.has(other))));
 }

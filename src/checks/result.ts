@@ -27,14 +27,14 @@ export interface Doubt {
 }
 
 /** Something that a sound node can never see, such as a program on its peer's disk. It leaves the verdict alone. */
-export interface Limit {
+interface ForecastLimitation {
   readonly limit: string;
 }
 
 /** The result if the boot starts the cluster although muster is not enabled. */
 export const withoutMuster = { startedBy: 'systemd' } as const;
 
-export type Result = Judged | Doubt | Limit | typeof withoutMuster;
+export type Result = Judged | Doubt | ForecastLimitation | typeof withoutMuster;
 
 export interface Checked {
   readonly subject: string;
@@ -88,8 +88,8 @@ export function isReason(result: Result): boolean {
   return isFinding(result) && result.nextBoot !== undefined && result.nextBoot.is !== 'unknown';
 }
 
-export function withoutEffect(judged: Judged): Finding {
-  const finding = { ...judged };
+export function withoutEffect(withEffect: Judged): Finding {
+  const finding = { ...withEffect };
   delete finding.nextBoot;
   delete finding.part;
   return finding;

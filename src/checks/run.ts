@@ -19,7 +19,7 @@ import type { FoundObstacles } from './standing-alarms.ts';
 
 /** Runs all checks that need neither root nor a running cluster. */
 export function findingsByHand(node: NodeFacts, tools: Tools): Promise<Finding[]> {
-  return findingsOf(checks, node, tools);
+  return collectFindings(checks, node, tools);
 }
 
 /** Runs the checks that explain why the named prerequisites cannot be met at boot. */
@@ -29,19 +29,19 @@ export async function prerequisiteFindings(
   tools: Tools,
 ): Promise<Finding[]> {
   const explaining = checks.filter(({ explains }) => explains);
-  const found = await findingsOf(explaining, node, tools);
+  const found = await collectFindings(explaining, node, tools);
   return found.filter(({ prerequisite }) => prerequisite === undefined || names.includes(prerequisite));
 }
 
-async function findingsOf(rows: readonly Row[], node: NodeFacts, tools: Tools): Promise<Finding[]> {
-  const checked = await Promise.all(rows.map(row => settle(row, ask(row, node, tools), node)));
-  const results = checked.flatMap(report => report.results);
-  return listFindings(results, checked);
+async function collectFindings(selected: readonly Row[], node: NodeFacts, tools: Tools): Promise<Finding[]> {
+  const reports = await Promise.all(selected.map(check => settle(check, ask(check, node, tools), node)));
+  const results = reports.flatMap(report => report.results);
+  return listFindings(results, reports);
 }
 
-export async function ask(row: Row, node: NodeFacts, tools?: Tools): Promise<readonly Result[]> {
-  if ('advises' in row) return row.advises(node, tools);
-  return 'decides' in row ? resultsOf(await row.decides(node, tools), row) : [];
+export async function ask(check: Row, node: NodeFacts, tools?: Tools): Promise<readonly Result[]> {
+  if ('advises' in check) return check.advises(node, tools);
+  return 'decides' in check ? resultsOf(await check.decides(node, tools), check) : [];
 }
 
 /** The verdict reads only results, so a check that has not passed must leave one that rules out "starts". */
@@ -53,13 +53,13 @@ export function resultsOf({ status, results }: Outcome, { subject }: Pick<Row, '
 /** Turns an error of the check into its `failure`, and rewrites the remedies for pcs or crmsh. It never rejects. */
 export async function settle(
   { subject }: Row,
-  asking: Promise<readonly Result[]>,
+  pending: Promise<readonly Result[]>,
   { files }: NodeFacts,
 ): Promise<Checked> {
   const translate = async (result: Result) =>
     isFinding(result) ? { ...result, remedy: await forThisNode(result.remedy, files) } : result;
   try {
-    return { subject, results: await Promise.all((await asking).map(translate)) };
+    return { subject, results: await Promise.all((await pending).map(translate)) };
   } catch (error) {
     logError(error);
     return {
@@ -72,19 +72,19 @@ export async function settle(
 }
 
 /** Returns one sentence for all checks that have failed for the same reason. */
-export function describeFailures(checked: readonly Checked[]): string[] {
-  const alike = Map.groupBy(checked, ({ failure }) => failure);
+export function describeFailures(reports: readonly Checked[]): string[] {
+  const alike = Map.groupBy(reports, ({ failure }) => failure);
   alike.delete(undefined);
   return [...alike].map(
-    ([reason = '', rows]) => `not checked: ${rows.map(({ subject }) => subject).join(', ')} (${reason})`,
+    ([reason = '', selected]) => `not checked: ${selected.map(({ subject }) => subject).join(', ')} (${reason})`,
   );
 }
 
 const severities: readonly Finding['severity'][] = ['error', 'warning', 'note'];
 
 /** Returns the findings, the worst first, and a note for the checks that have failed. */
-export function listFindings(results: readonly Result[], checked: readonly Checked[]): Finding[] {
-  const notes = describeFailures(checked).map(notChecked);
+export function listFindings(results: readonly Result[], reports: readonly Checked[]): Finding[] {
+  const notes = describeFailures(reports).map(notChecked);
   const all = [...results.filter(isFinding).map(withoutEffect), ...notes];
   return all.toSorted((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
 }
@@ -103,7 +103,7 @@ export async function findObstacles(
 }
 
 /** Each program of these checks has a shorter limit of its own. */
-const examineTimeout: Milliseconds = 60_000;
+const clusterCheckTimeoutMs: Milliseconds = 60_000;
 
 /** Runs the checks of a node whose daemons run. It never rejects. */
 export async function examineRunningNode(
@@ -111,14 +111,14 @@ export async function examineRunningNode(
   ports: Ports,
   signal: AbortSignal,
 ): Promise<Examined & { readonly byCheck: readonly FoundObstacles[] }> {
-  const rows = checks.filter(row => 'examines' in row);
+  const selected = checks.filter(check => 'examines' in check);
   const all = await Promise.all(
-    rows.map(async ({ examines, subject }) => {
+    selected.map(async ({ examines, subject }) => {
       try {
-        const examined = await within(examines(running, ports, signal), examineTimeout, ports.clock, signal);
-        if (examined === timedOut) throw new Error(`no answer within ${formatDuration(examineTimeout)}`);
-        const obstacles = await Promise.all(examined.obstacles.map(obstacle => withOwnTool(obstacle, ports)));
-        return { ...examined, obstacles, subject };
+        const result = await within(examines(running, ports, signal), clusterCheckTimeoutMs, ports.clock, signal);
+        if (result === timedOut) throw new Error(`no answer within ${formatDuration(clusterCheckTimeoutMs)}`);
+        const obstacles = await Promise.all(result.obstacles.map(obstacle => translateRemedy(obstacle, ports)));
+        return { ...result, obstacles, subject };
       } catch (error) {
         return { ...unchecked(subject, error), subject };
       }
@@ -138,7 +138,7 @@ export async function examineRunningNode(
   };
 }
 
-async function withOwnTool(obstacle: Obstacle, { files }: Ports): Promise<Obstacle> {
+async function translateRemedy(obstacle: Obstacle, { files }: Ports): Promise<Obstacle> {
   const { remedy, command } = obstacle;
   return {
     ...obstacle,

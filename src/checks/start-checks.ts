@@ -29,10 +29,10 @@ type OnChecked = (checked: Checked) => void;
 /** Resolves when the child process has ended, and kills it on abort. */
 export type RunInChild = (request: CheckRequest, onChecked: OnChecked, signal: AbortSignal) => Promise<void>;
 
-const checkTimeout: Milliseconds = 5000;
-const processTimeout: Milliseconds = 12_000;
+const checkTimeoutMs: Milliseconds = 5000;
+const processTimeoutMs: Milliseconds = 12_000;
 /** No further process starts after this time. */
-const retryTimeout: Milliseconds = 30_000;
+const retryTimeoutMs: Milliseconds = 30_000;
 
 export const startChecks: readonly Row[] = checks.filter(({ cost }) => cost === 'light');
 
@@ -44,10 +44,10 @@ export async function runChecks(
   signal: AbortSignal,
 ): Promise<void> {
   const node = look(config, ports, { known });
-  const runCheck = async (row: Row): Promise<void> => {
-    const checked = await within(settle(row, ask(row, node), node), checkTimeout, ports.clock, signal);
-    const failure = `no answer within ${formatDuration(checkTimeout)}`;
-    onChecked(checked === timedOut ? { subject: row.subject, results: [], failure } : checked);
+  const runCheck = async (check: Row): Promise<void> => {
+    const checked = await within(settle(check, ask(check, node), node), checkTimeoutMs, ports.clock, signal);
+    const failure = `no answer within ${formatDuration(checkTimeoutMs)}`;
+    onChecked(checked === timedOut ? { subject: check.subject, results: [], failure } : checked);
   };
   await Promise.all(startChecks.filter(({ subject }) => subjects.includes(subject)).map(runCheck));
 }
@@ -61,16 +61,16 @@ export async function findingsOfStart(
 ): Promise<Finding[]> {
   const subjects = startChecks.map(({ subject }) => subject);
   const answers = new Map<string, Checked>();
-  const retriesEndAt = clock.now() + retryTimeout;
+  const retriesEndAt = clock.now() + retryTimeoutMs;
 
   /** Runs these checks in one child process, and returns the failure to report for those that it has not answered. */
-  const runProcess = async (asked: readonly string[]): Promise<string> => {
+  const runProcess = async (requested: readonly string[]): Promise<string> => {
     using child = scope(signal);
     const onChecked: OnChecked = checked => answers.set(checked.subject, checked);
     try {
-      const running = runInChild({ ...request, subjects: asked }, onChecked, child.signal);
-      const end = await within(running, processTimeout, clock, signal);
-      return end === timedOut ? `no answer within ${formatDuration(processTimeout)}` : 'the process has died';
+      const running = runInChild({ ...request, subjects: requested }, onChecked, child.signal);
+      const end = await within(running, processTimeoutMs, clock, signal);
+      return end === timedOut ? `no answer within ${formatDuration(processTimeoutMs)}` : 'the process has died';
     } catch (error) {
       signal.throwIfAborted();
       logError(error);

@@ -21,14 +21,14 @@ export interface Cause extends Pick<FoundCause, 'code' | 'message'>, Repair {
  * A matcher, which looks for one cause of failure in the logs and tool output that muster has already collected.
  * Returns the proof, or undefined if the cause does not fit.
  */
-export type Find = (evidence: Collected) => Sign | undefined;
+export type Find = (evidence: Collected) => CauseMatch | undefined;
 
 export interface Collected extends Case {
   /** Set if no ring has a carrier, as in `eth1 has no carrier`. */
   readonly missingCarrier?: string | undefined;
 }
 
-interface Sign extends Pick<FoundCause, 'seen'> {
+interface CauseMatch extends Pick<FoundCause, 'seen'> {
   /**
    * The values for placeholders such as `{file}` in the message and remedy. `{unit}` is the failed unit, unless a value
    * here replaces it.
@@ -63,9 +63,9 @@ export const ofCluster = { appliesTo: cluster, rerun: 'restart' } as const;
  * Finds the last line that matches `pattern`, as proof of a cause. Named groups of the pattern fill placeholders such
  * as `{file}` in the cause's message and remedy.
  */
-export function lastMatch(lines: readonly string[], pattern: RegExp, from = ''): Sign | undefined {
+export function lastMatch(lines: readonly string[], pattern: RegExp, prefix = ''): CauseMatch | undefined {
   const line = lines.findLast(candidate => pattern.test(candidate));
-  return line === undefined ? undefined : { seen: from + line.trim(), values: { ...pattern.exec(line)?.groups } };
+  return line === undefined ? undefined : { seen: prefix + line.trim(), values: { ...pattern.exec(line)?.groups } };
 }
 
 export function logged(unit: string, pattern: RegExp): Find {
@@ -103,24 +103,24 @@ export function culpritIs(test: (unit: UnitEvidence) => string | false): Find {
 export const hitStartLimit: Find = evidence => logged(evidence.culprit, /Start request repeated too quickly/)(evidence);
 
 /** Tries the matchers in order, and returns the first match. */
-export function anyOf(...finds: readonly Find[]): Find {
-  return evidence => finds.reduce<Sign | undefined>((sign, find) => sign ?? find(evidence), undefined);
+export function anyOf(...matchers: readonly Find[]): Find {
+  return evidence => matchers.reduce<CauseMatch | undefined>((match, find) => match ?? find(evidence), undefined);
 }
 
 /**
  * A condition on the logs and unit states of a failed start. The helpers `when` and `unless` use it to limit when a
  * cause applies. Both true and a match count as fulfilled.
  */
-type Test = (evidence: Case) => boolean | Sign | undefined;
+type EvidenceTest = (evidence: Case) => boolean | CauseMatch | undefined;
 
-export function when(test: Test, find: Find): Find {
+export function when(test: EvidenceTest, find: Find): Find {
   return evidence => (test(evidence) ? find(evidence) : undefined);
 }
 
-export function unless(test: Test, find: Find): Find {
+export function unless(test: EvidenceTest, find: Find): Find {
   return evidence => (test(evidence) ? undefined : find(evidence));
 }
 
-export function isActive(unit: string): Test {
+export function isActive(unit: string): EvidenceTest {
   return ({ units }) => units.find(candidate => candidate.unit === unit)?.activeState === 'active';
 }

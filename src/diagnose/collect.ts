@@ -16,18 +16,18 @@ import type { Collected } from './cause.ts';
  * How long muster waits for systemd to report a unit's state after a failed start. Programs such as
  * corosync-quorumtool, which hang while corosync is suspended, have their own limit, `toolLimit`.
  */
-const answerLimit: Milliseconds = 1500;
+const systemdTimeoutMs: Milliseconds = 1500;
 export const toolLimit: Milliseconds = 3000;
 const noAnswer = `no answer within ${formatDuration(toolLimit)}`;
 
-const mostLines = 40;
+const maxLines = 40;
 /**
  * The limits for reading a unit's log after a failed start. muster reads far more lines than the report keeps, because
  * a restarting daemon fills its log with repeats.
  */
 const logLimits = { timeout: toolLimit, lines: 400 };
 const noLog: { readonly lines: readonly string[] } = { lines: [] };
-const longestLine = 240;
+const maxLineLength = 240;
 
 /** Services whose state and log muster also collects after a failure, even if muster.yaml does not list them. */
 const companions = [...sbds, qdevice, 'dlm.service', 'pcsd-ruby.service'];
@@ -41,7 +41,7 @@ const tools: readonly Argv[] = [
   ['df', '--output=target,avail,iavail', '/var', '/run', '/dev/shm'],
 ];
 
-interface Search extends Question {
+interface CollectContext extends Question {
   readonly ports: Ports;
   readonly signal: AbortSignal;
 }
@@ -50,14 +50,14 @@ interface Search extends Question {
  * Collects the states and logs of the cluster's units, and the output of tools such as crm_mon. It never rejects, but
  * records which tools did not answer.
  */
-export async function collectEvidence(ports: Ports, question: Question, signal: AbortSignal): Promise<Collected> {
-  const { reason, reasonCode, culprit, services } = question;
-  const search = { ...question, ports, signal };
+export async function collectEvidence(ports: Ports, failure: Question, signal: AbortSignal): Promise<Collected> {
+  const { reason, reasonCode, culprit, services } = failure;
+  const context = { ...failure, ports, signal };
   const names = [...services, ...companions.filter(unit => !services.includes(unit))];
   const [units, toolOutputs, kernel, missingCarrier] = await Promise.all([
-    Promise.all(names.map(unit => collectUnit(search, unit))),
-    Promise.all(tools.map(argv => askTool(search, argv))),
-    kernelLog(search),
+    Promise.all(names.map(unit => collectUnit(context, unit))),
+    Promise.all(tools.map(argv => collectToolOutput(context, argv))),
+    readKernelLog(context),
     findMissingCarrier(ports, signal),
   ]);
 
@@ -77,13 +77,13 @@ export async function collectEvidence(ports: Ports, question: Question, signal: 
 /**
  * Reads the AppArmor and SELinux denials, out-of-memory kills and segfaults that were logged since `muster up` began.
  */
-async function kernelLog(search: Search): Promise<OutputEvidence[]> {
-  const exists = async (path: string) => (await search.ports.files.read(path).catch(logError)) !== undefined;
+async function readKernelLog(context: CollectContext): Promise<OutputEvidence[]> {
+  const exists = async (path: string) => (await context.ports.files.read(path).catch(logError)) !== undefined;
   // In a container, muster skips the kernel log. It is shared with the host and other containers, whose daemons have
   // the same names.
   if (await exists('/run/systemd/container')) return [];
 
-  const since = secondsOf(search.since);
+  const since = secondsOf(context.since);
   // `journalctl --grep` exits with status 1 if no line matches, which is no error here.
   const grep = '--grep=apparmor="DENIED"|avc: +denied|[Oo]ut of memory|oom-kill|segfault';
   const dmesg = ['journalctl', '--quiet', '--no-pager', '--dmesg', '--output=cat', '--lines=10', `--since=@${since}`];
@@ -100,8 +100,10 @@ async function kernelLog(search: Search): Promise<OutputEvidence[]> {
   const isNewDenial = (line: string) => /denied/i.test(line) && Number(/\bmsg=audit\((\d+)/.exec(line)?.[1]) >= since;
 
   return Promise.all([
-    askTool(search, [...dmesg, grep], enforced),
-    ...(isAudited ? [askTool(search, ausearch, lines => enforced(lines).filter(isNewDenial).slice(-10))] : []),
+    collectToolOutput(context, [...dmesg, grep], enforced),
+    ...(isAudited
+      ? [collectToolOutput(context, ausearch, lines => enforced(lines).filter(isNewDenial).slice(-10))]
+      : []),
   ]);
 }
 
@@ -109,11 +111,11 @@ async function kernelLog(search: Search): Promise<OutputEvidence[]> {
  * Reads the state and log of a unit. Returns undefined for an optional unit, such as sbd, that is not in muster.yaml
  * and was never started.
  */
-async function collectUnit(search: Search, unit: string): Promise<UnitEvidence | undefined> {
-  const { ports, signal, since, services } = search;
-  const answer = await within(ports.systemd.details(unit), answerLimit, ports.clock, signal).catch(logError);
+async function collectUnit(context: CollectContext, unit: string): Promise<UnitEvidence | undefined> {
+  const { ports, signal, since, services } = context;
+  const answer = await within(ports.systemd.details(unit), systemdTimeoutMs, ports.clock, signal).catch(logError);
   const details = answer === timedOut ? undefined : answer;
-  const state = stateOf(unit, details);
+  const state = toStateEvidence(unit, details);
   if (!wasStarted(state) && !services.includes(unit)) return undefined;
   if (details === undefined) return { ...state, log: [] };
 
@@ -125,7 +127,7 @@ async function collectUnit(search: Search, unit: string): Promise<UnitEvidence |
     readLog(ports, { unit, id: details.invocationId, user: details.service?.user, since }, signal, logLimits).catch(
       logErrorAndUse(noLog),
     ),
-    state.activeState === 'active' ? undefined : run(search, strayLines),
+    state.activeState === 'active' ? undefined : run(context, strayLines),
   ]);
   const unowned = linesOf(stray?.stdout ?? '').filter(line => !log.includes(line));
   return { ...state, log: digest([...unowned, ...log]).map(shorten) };
@@ -135,7 +137,7 @@ type StateEvidence = Omit<UnitEvidence, 'log'>;
 
 const noState = { loadState: 'unknown', activeState: 'unknown', subState: '' };
 
-function stateOf(unit: string, details: UnitDetails | undefined): StateEvidence {
+function toStateEvidence(unit: string, details: UnitDetails | undefined): StateEvidence {
   const { loadState, activeState, subState } = details ?? noState;
   const service = details?.service;
   const result = service?.result ?? '';
@@ -145,7 +147,7 @@ function stateOf(unit: string, details: UnitDetails | undefined): StateEvidence 
     activeState,
     subState,
     result,
-    ...exitOf(service),
+    ...decodeExit(service),
     ...(failedCommand && { failedCommand }),
     unit,
   };
@@ -155,7 +157,7 @@ function stateOf(unit: string, details: UnitDetails | undefined): StateEvidence 
  * Returns the exit status of a service's last main process, or the signal that killed it. systemd's ExecMainCode is 1
  * for an exit, and higher for a signal.
  */
-function exitOf(service: UnitDetails['service']): Pick<UnitEvidence, 'exitStatus' | 'signal'> {
+function decodeExit(service: UnitDetails['service']): Pick<UnitEvidence, 'exitStatus' | 'signal'> {
   if (service?.mainPid !== 0) return { exitStatus: null, signal: null };
   const { mainExitCode, mainExitStatus } = service;
   return { exitStatus: mainExitCode === 1 ? mainExitStatus : null, signal: mainExitCode > 1 ? mainExitStatus : null };
@@ -166,19 +168,29 @@ function wasStarted({ loadState, activeState, result }: StateEvidence): boolean 
   return activeState !== 'inactive' || (result !== 'success' && result !== '');
 }
 
-async function askTool(search: Search, argv: Argv, keep = (all: string[]) => all): Promise<OutputEvidence> {
-  const { stdout = '', stderr = '', exitCode = null, ...end } = await run(search, argv);
+async function collectToolOutput(
+  context: CollectContext,
+  argv: Argv,
+  keep = (all: string[]) => all,
+): Promise<OutputEvidence> {
+  const { stdout = '', stderr = '', exitCode = null, ...end } = await run(context, argv);
   const all = keep(linesOf(`${stdout}\n${stderr}`));
-  const lines = all.slice(0, mostLines).map(shorten);
-  return { command: argv.join(' '), exitCode, problem: problemOf(end), lines, cut: all.length - lines.length };
+  const lines = all.slice(0, maxLines).map(shorten);
+  return {
+    command: argv.join(' '),
+    exitCode,
+    problem: describeToolFailure(end),
+    lines,
+    cut: all.length - lines.length,
+  };
 }
 
-function run({ ports, signal }: Search, argv: Argv): Promise<Partial<CommandResult>> {
+function run({ ports, signal }: CollectContext, argv: Argv): Promise<Partial<CommandResult>> {
   const options = { timeout: toolLimit, signal, maxOutput: 64 * 1024 };
   return ports.commands.run(argv, options).catch(logErrorAndUse({ spawnError: 'aborted' }));
 }
 
-function problemOf({ timedOut: late, spawnError, signal }: Partial<CommandResult>): string {
+function describeToolFailure({ timedOut: late, spawnError, signal }: Partial<CommandResult>): string {
   if (late) return noAnswer;
   if (spawnError !== undefined) return spawnError === 'ENOENT' ? 'not installed' : `cannot be run (${spawnError})`;
   return signal === undefined ? '' : `killed by ${signal}`;
@@ -186,11 +198,11 @@ function problemOf({ timedOut: late, spawnError, signal }: Partial<CommandResult
 
 function shorten(line: string): string {
   const safe = redact(line);
-  return safe.length > longestLine ? `${safe.slice(0, longestLine - 1)}…` : safe;
+  return safe.length > maxLineLength ? `${safe.slice(0, maxLineLength - 1)}…` : safe;
 }
 
 /** Matches the lines that every healthy start of corosync and pacemaker logs. */
-const chatter = new RegExp(
+const routineLinePattern = new RegExp(
   [
     String.raw`^\s*\[(?:SERV|WD|QB) *\] (?:Service engine (?:un)?loaded|Unloading all|server name|withdrawing|resource |no resources|Watchdog not enabled by configuration)`,
     String.raw`^\s*\[(?:MAIN|KNET|TOTEM) *\] (?:Corosync built-in|pmtud: MTU manually|link: Resetting MTU|Configuring link|totemknet initialized|Initializing transport|Please migrate)`,
@@ -214,11 +226,11 @@ export function digest(log: readonly string[]): string[] {
   const seen = new Set<string>();
   const lines = log.filter(line => {
     const kind = line.replace(/\d+/g, '0');
-    if (chatter.test(line) || seen.has(kind)) return false;
+    if (routineLinePattern.test(line) || seen.has(kind)) return false;
     seen.add(kind);
     return true;
   });
 
-  const cut = lines.length - mostLines + 1;
-  return lines.length <= mostLines ? lines : lines.toSpliced(firstLines, cut, `(${cut} lines left out)`);
+  const cut = lines.length - maxLines + 1;
+  return lines.length <= maxLines ? lines : lines.toSpliced(firstLines, cut, `(${cut} lines left out)`);
 }

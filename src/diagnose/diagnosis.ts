@@ -12,14 +12,14 @@ import { companionCauses, pcsdCauses, systemdCauses } from './causes/services.ts
 import { collectEvidence } from './collect.ts';
 import { withOwnNames } from './own-names.ts';
 
-type Answer = { readonly diagnosis: Diagnosis; readonly repair: Repair | undefined };
+type DiagnosisWithRepair = { readonly diagnosis: Diagnosis; readonly repair: Repair | undefined };
 
 /**
  * Collects unit states, logs and tool output after a failed start, and returns them with the cause and its remedy. Time
  * and size are limited, and it rejects only on abort.
  */
-export async function diagnose(ports: Ports, question: Question, signal: AbortSignal): Promise<Answer> {
-  const collected = await collectEvidence(ports, question, signal);
+export async function diagnose(ports: Ports, failure: Question, signal: AbortSignal): Promise<DiagnosisWithRepair> {
+  const collected = await collectEvidence(ports, failure, signal);
   signal.throwIfAborted();
 
   const { reason, culprit, units, outputs } = collected;
@@ -44,12 +44,14 @@ export function recognise(evidence: Collected): (FoundCause & Repair) | undefine
 
   for (const { code, appliesTo, message, effect, remedy, rerun, find } of catalogue) {
     if (appliesTo !== 'any' && !appliesTo.includes(culprit)) continue;
-    const sign = find(evidence);
-    if (!sign) continue;
+    const match = find(evidence);
+    if (!match) continue;
 
-    const words: Readonly<Record<string, string>> = { unit: culprit, ...sign.values };
-    const fill = (text: string, write = (word: string) => word) =>
-      text.replace(/\{(\w+)\}/g, (place, name: string) => (words[name] === undefined ? place : write(words[name])));
+    const values: Readonly<Record<string, string>> = { unit: culprit, ...match.values };
+    const fill = (text: string, format = (word: string) => word) =>
+      text.replace(/\{(\w+)\}/g, (placeholder, name: string) =>
+        values[name] === undefined ? placeholder : format(values[name]),
+      );
     // Whatever the cause, a unit with Restart= may have hit its start limit. The remedy then adds `systemctl
     // reset-failed`, or systemd would refuse the next start.
     const needsReset = code !== 'start-limit' && hitStartLimit(evidence);
@@ -58,7 +60,7 @@ export function recognise(evidence: Collected): (FoundCause & Repair) | undefine
       code,
       message: fill(message),
       why: effect,
-      seen: sign.seen,
+      seen: match.seen,
       remedy: fill(remedy, shellQuote) + reset,
       rerun,
     };

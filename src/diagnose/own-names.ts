@@ -23,9 +23,9 @@ const placeholders: readonly (readonly [RegExp, (ports: Ports) => Promise<string
 /** Fills in the placeholders of a remedy, and never rejects. A placeholder stays if muster cannot find its value. */
 export async function withOwnNames(remedy: string, ports: Ports): Promise<string> {
   let text = remedy;
-  for (const [placeholder, ask] of placeholders) {
-    const words = text.search(placeholder) < 0 ? [] : await ask(ports).catch(logErrorAndUse([]));
-    if (words.length > 0) text = text.replaceAll(placeholder, () => words.map(shellQuote).join(' '));
+  for (const [placeholder, lookUp] of placeholders) {
+    const values = text.search(placeholder) < 0 ? [] : await lookUp(ports).catch(logErrorAndUse([]));
+    if (values.length > 0) text = text.replaceAll(placeholder, () => values.map(shellQuote).join(' '));
   }
   return forThisNode(text, ports.files);
 }

@@ -9,7 +9,7 @@ import { padEnd, widthOf } from '../report/text/wrap.ts';
 export function renderCluster({ nodes, dc, unseen }: ClusterOverview, style: Style): string {
   const page = new Page(style);
   const head = ['NODE', 'PACEMAKER', 'MUSTER', 'WHEN', 'UNMET'].map((title): Cell => [title, 'bold']);
-  const rows = [head, ...nodes.map(node => cellsOf(node, dc))];
+  const rows = [head, ...nodes.map(node => buildCells(node, dc))];
   const widths = head.slice(0, -1).map((_, i) => Math.max(...rows.map(row => widthOf(page.clean(row[i]?.[0] ?? '')))));
 
   const write = ([text, colour]: Cell, column: number) => {
@@ -25,7 +25,7 @@ export function renderCluster({ nodes, dc, unseen }: ClusterOverview, style: Sty
 
 type Cell = readonly [text: string, colour?: Paint];
 
-function cellsOf({ node, state, outcome, degraded, unmet, publishedAt }: NodeOverview, dc: string | null): Cell[] {
+function buildCells({ node, state, outcome, degraded, unmet, publishedAt }: NodeOverview, dc: string | null): Cell[] {
   return [
     [node],
     [node === dc ? `${state}, DC` : state, toneOfState(state)],

@@ -72,13 +72,13 @@ export function statusDocument(view: StatusView): StatusDocument {
     nextBoot,
     dc: view.dc ?? null,
     waiting,
-    ...evidenceOf(view),
+    ...pickEvidence(view),
   };
 }
 
 type Evidence = Pick<StatusDocument, 'stoppedOnPurpose' | 'choices' | 'failedUnits' | 'failCounts' | 'crashesInARow'>;
 
-function evidenceOf(view: StatusView): Evidence {
+function pickEvidence(view: StatusView): Evidence {
   const { isStoppedOnPurpose: stoppedOnPurpose = false, choices = [], failedUnits = [], failCounts = [] } = view;
   return { stoppedOnPurpose, choices, failedUnits, failCounts, crashesInARow: view.crashes?.count ?? 0 };
 }
@@ -99,7 +99,7 @@ const times: ReadonlySet<string> = new Set<keyof Report | keyof ReportedPrerequi
  */
 export function renderStatusMetrics(view: StatusView): string {
   const { level, state } = healthOf(view);
-  const { stoppedOnPurpose, crashesInARow } = evidenceOf(view);
+  const { stoppedOnPurpose, crashesInARow } = pickEvidence(view);
   return exposition([
     ['node_health', checkStatus[level]],
     ['node_state', 1, { state }],

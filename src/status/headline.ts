@@ -56,7 +56,7 @@ export interface Headline {
   readonly isImpeded?: boolean;
 }
 
-function headline({ host }: StatusView, state: NodeState, tone: Tone, message: string): Headline {
+function createHeadline({ host }: StatusView, state: NodeState, tone: Tone, message: string): Headline {
   return { state, tone, where: `on ${host}`, message, reason: '', remedy: '', isOfRun: false };
 }
 
@@ -83,7 +83,7 @@ export function headlineOf(view: StatusView): Headline {
   // all other advice. Starting the cluster instead would make dlm reset the node.
   if (lockspace)
     return {
-      ...headline(view, 'not-working', 'bad', lockspace.effect),
+      ...createHeadline(view, 'not-working', 'bad', lockspace.effect),
       reason: withCode(lockspace),
       remedy: lockspace.remedy,
     };
@@ -91,11 +91,11 @@ export function headlineOf(view: StatusView): Headline {
   const attention = attentionOf(daemons, running !== undefined);
   if (attention) {
     const { is, message, remedy } = attention;
-    const head = headline(view, attentionStates[is], is === 'gap' ? 'doubtful' : 'bad', message);
+    const head = createHeadline(view, attentionStates[is], is === 'gap' ? 'doubtful' : 'bad', message);
     return { ...head, where: '', remedy, ...(is !== 'gap' && knownCause(view, remedy)) };
   }
 
-  const head = byLastRun(view);
+  const head = describeLastRun(view);
   if (obstacles.length === 0 || running) return head;
 
   const { effect, reason, remedy } = obstacleWords(obstacles);
@@ -131,7 +131,7 @@ function knownCause(
 /**
  * Returns the headline for the outcome of the last run, updated with the current state of services and prerequisites.
  */
-function byLastRun(view: StatusView): Headline {
+function describeLastRun(view: StatusView): Headline {
   const { report, bootId, bootUnit } = view;
   if (report?.bootId !== bootId) return withoutRun(view, 'in this boot');
   if (hasFailedSince(view, report)) return withoutRun(view, 'at the last start');
@@ -144,12 +144,12 @@ function byLastRun(view: StatusView): Headline {
     const remedy = bootUnit?.isStarting
       ? `nothing, because ${keepsTrying}`
       : 'continue from the current state: muster up';
-    return { ...headline(view, 'ended-without-a-report', 'doubtful', message), remedy, isOfRun: true };
+    return { ...createHeadline(view, 'ended-without-a-report', 'doubtful', message), remedy, isOfRun: true };
   }
 
   const withCause = diagnosis?.cause ? `${withCode(diagnosis.cause)}; ${reason}` : reason;
-  const head = headline(view, outcome, toneOf(outcome), meaningOf(outcome, report));
-  const update = endedWell(report) ? afterGoodRun : afterBadRun;
+  const head = createHeadline(view, outcome, toneOf(outcome), meaningOf(outcome, report));
+  const update = endedWell(report) ? updateAfterGoodRun : updateAfterBadRun;
   return update(view, report, { ...head, reason: withCause, remedy: advice, isOfRun: true });
 }
 
@@ -169,7 +169,7 @@ function hasFailedSince({ bootUnit, writtenAtMs = Infinity }: StatusView, report
  * Updates the headline of a successful run to the present. Since then a daemon may have failed, a reported problem may
  * be gone, or a missing optional prerequisite may be met.
  */
-function afterGoodRun(view: StatusView, report: Report, head: Headline): Headline {
+function updateAfterGoodRun(view: StatusView, report: Report, head: Headline): Headline {
   const { daemons, finished, rechecks } = view;
   if (daemons.length === 0) return { ...head, isOutOfDate: true, message: head.message + outOfDate };
 
@@ -177,71 +177,79 @@ function afterGoodRun(view: StatusView, report: Report, head: Headline): Headlin
   // oneshot services.
   const known = report.services.filter(({ unit, state }) => state !== 'ready' || finished.includes(unit));
   const bad = daemons.filter(daemon => !works(daemon) && !known.some(({ unit }) => unit === daemon.unit));
-  if (bad.length > 0) return byDaemons(view, bad);
+  if (bad.length > 0) return describeBrokenDaemons(view, bad);
 
   const { effect, reason } = obstacleWords(report.findings);
   if (daemons.some(isUnchecked))
     return effect ? { ...head, isImpeded: true, message: effect + outOfDate, reason, remedy: asRoot } : head;
 
-  const lacked = daemons.filter(({ unit }) =>
+  const notReadyInRun = daemons.filter(({ unit }) =>
     report.services.some(service => service.unit === unit && service.state !== 'ready'),
   );
-  const lacking = lacked.filter(daemon => !isProvedNow(daemon, report)).map(({ unit }) => unit);
-  const left = rechecks.filter(({ isResolved }) => !isResolved);
-  if (effect === '' && lacking.length === lacked.length && left.length === rechecks.length) return head;
+  const stillNotReady = notReadyInRun.filter(daemon => !isKnownToWork(daemon, report)).map(({ unit }) => unit);
+  const unresolved = rechecks.filter(({ isResolved }) => !isResolved);
+  if (effect === '' && stillNotReady.length === notReadyInRun.length && unresolved.length === rechecks.length)
+    return head;
 
-  const missing = [...left.flatMap(({ name }) => name ?? []), ...lacking];
+  const missing = [...unresolved.flatMap(({ name }) => name ?? []), ...stillNotReady];
   if (missing.length === 0)
-    return { ...headline(view, 'ready', 'good', outcomeMeaning.ready), isOfRun: report.outcome === 'ready' };
+    return { ...createHeadline(view, 'ready', 'good', outcomeMeaning.ready), isOfRun: report.outcome === 'ready' };
 
   const message = `every required service works; missing: ${joinNames(missing, 5)}`;
-  const facts = [...factsOf(left, report), ...lacking.map(unit => `${unit} does not work`)];
-  return { ...head, message, reason: shortList(facts, 5, '; '), remedy: left.length > 0 ? toCheck(left) : 'muster up' };
+  const facts = [...describeRechecks(unresolved, report), ...stillNotReady.map(unit => `${unit} does not work`)];
+  return {
+    ...head,
+    message,
+    reason: shortList(facts, 5, '; '),
+    remedy: unresolved.length > 0 ? adviseCheck(unresolved) : 'muster up',
+  };
 }
 
 /** Corrects the headline of a run that did not end well. Its cause may be gone, or the services may work now. */
-function afterBadRun(view: StatusView, report: Report, head: Headline): Headline {
+function updateAfterBadRun(view: StatusView, report: Report, head: Headline): Headline {
   const { daemons, finished, rechecks, bootUnit } = view;
-  const working = headline(view, 'working', 'good', 'every service works now');
-  const isProved = daemons.every(daemon => isProvedNow(daemon, report) || finished.includes(daemon.unit));
+  const working = createHeadline(view, 'working', 'good', 'every service works now');
+  const isProved = daemons.every(daemon => isKnownToWork(daemon, report) || finished.includes(daemon.unit));
   if (isProved && daemons.length > finished.length) return working;
 
   if (report.outcome === 'interrupted') return head;
-  if (rechecks.length === 0) return byCulprit(view, report, head);
+  if (rechecks.length === 0) return updateByFailedService(view, report, head);
 
   const bad = notWorking(view);
   const then = bootUnit?.isStarting ? keepsTrying : 'muster up';
   const facts = present(...rechecks.map(({ fact }) => fact));
-  const left = rechecks.filter(({ isResolved }) => !isResolved);
-  if (left.length === 0) {
+  const unresolved = rechecks.filter(({ isResolved }) => !isResolved);
+  if (unresolved.length === 0) {
     const reason = `what stopped the last run is gone: ${joinNames(facts, 5)}`;
-    return bad.length > 0 ? { ...byDaemons(view, bad), reason, remedy: then } : working;
+    return bad.length > 0 ? { ...describeBrokenDaemons(view, bad), reason, remedy: then } : working;
   }
 
-  const remedy = `${left[0]?.hint ?? toCheck(left)}; then: ${then}`;
-  return facts.length === 0 ? head : { ...head, reason: shortList(factsOf(left, report), 5, '; '), remedy };
+  const remedy = `${unresolved[0]?.hint ?? adviseCheck(unresolved)}; then: ${then}`;
+  return facts.length === 0
+    ? head
+    : { ...head, reason: shortList(describeRechecks(unresolved, report), 5, '; '), remedy };
 }
 
 /**
  * Updates the first line of `muster status` after a failed run, according to whether the service that failed works now.
  * muster uses this if it cannot check the failure's cause directly.
  */
-function byCulprit(view: StatusView, { diagnosis }: Report, head: Headline): Headline {
+function updateByFailedService(view: StatusView, { diagnosis }: Report, head: Headline): Headline {
   const culprit = view.daemons.find(({ unit }) => unit === diagnosis?.culprit);
   const bad = notWorking(view);
-  if (culprit?.ready === true && bad.length > 0) return byDaemons(view, bad);
+  if (culprit?.ready === true && bad.length > 0) return describeBrokenDaemons(view, bad);
   if (culprit?.ready !== false) return { ...head, reason: `in the last run, ${head.reason}` };
 
   const cause = diagnosis?.cause ? `in the last run, ${withCode(diagnosis.cause)}` : '';
   return { ...head, reason: present(cause, `${culprit.unit} is still not ready: ${culprit.detail}`).join('; ') };
 }
 
-function factsOf(rechecks: readonly Recheck[], { prerequisites }: Report): string[] {
+function describeRechecks(rechecks: readonly Recheck[], { prerequisites }: Report): string[] {
   const details = new Map(prerequisites.map(({ name, detail }) => [name, detail]));
   return rechecks.map(({ name = '', fact }) => fact || `${name} is not met: ${details.get(name) ?? ''}`);
 }
 
-function toCheck(rechecks: readonly Recheck[]): string {
+function adviseCheck(rechecks: readonly Recheck[]): string {
   const names = rechecks.slice(0, 5).map(({ name = '' }) => name);
   return `see what is missing: muster check ${shellLine(names)}`;
 }
@@ -249,20 +257,23 @@ function toCheck(rechecks: readonly Recheck[]): string {
 function withoutRun(view: StatusView, when: string): Headline {
   const { host, bootUnit, file } = view;
   const unseen = 'only root can see whether there was a run in this boot';
-  if (view.isUnseen && !bootUnit?.failure) return { ...headline(view, 'unknown', 'doubtful', unseen), remedy: asRoot };
+  if (view.isUnseen && !bootUnit?.failure)
+    return { ...createHeadline(view, 'unknown', 'doubtful', unseen), remedy: asRoot };
 
   const message = describeWithoutRun(view);
   const tone = bootUnit?.failure || file.is === 'invalid' ? 'bad' : 'doubtful';
-  return { ...headline(view, 'no-run', tone, message), where: `${when} on ${host}`, ...adviceWithoutRun(view) };
+  return { ...createHeadline(view, 'no-run', tone, message), where: `${when} on ${host}`, ...adviceWithoutRun(view) };
 }
 
 function describeWithoutRun({ bootUnit, daemons }: StatusView): string {
   const isIdle = bootUnit?.isEnabled && !bootUnit.failure && !bootUnit.isStarting && bootUnit.active !== 'active';
   if (isIdle && allWork(daemons)) return 'muster starts the cluster from the next boot on; every service works now';
-  return present(bootUnit && unitWords(bootUnit), allWork(daemons) && 'every service works anyway').join('; ');
+  return present(bootUnit && describeMusterService(bootUnit), allWork(daemons) && 'every service works anyway').join(
+    '; ',
+  );
 }
 
-function unitWords({ failure, isInstalled, isStarting, isEnabled, active }: BootUnit): string {
+function describeMusterService({ failure, isInstalled, isStarting, isEnabled, active }: BootUnit): string {
   if (failure) return `muster.service ${failure.how}`;
   if (!isInstalled) return 'muster.service is not installed';
   if (isStarting) return 'muster.service is starting';
@@ -291,7 +302,7 @@ function adviceToStart({ bootUnit, daemons, isDisabled, commands }: StatusView):
 }
 
 /** Makes a headline from the daemons that do not work, such as `corosync and pacemaker are inactive`. */
-function byDaemons(view: StatusView, bad: readonly LiveDaemon[]): Headline {
+function describeBrokenDaemons(view: StatusView, bad: readonly LiveDaemon[]): Headline {
   const { daemons, laterFailure } = view;
   const stack = daemons.filter(({ unit }) => [corosync, pacemaker, pacemakerRemote].includes(unit));
   const isDown = stack.length > 0 && stack.every(({ active }) => active === 'inactive');
@@ -301,7 +312,7 @@ function byDaemons(view: StatusView, bad: readonly LiveDaemon[]): Headline {
     return `${joinNames(group.map(({ unit }) => daemonName(unit)))} ${group.length === 1 ? 'is' : 'are'} ${active}`;
   });
 
-  const head = headline(view, isDown ? 'down' : 'not-working', isDown ? 'doubtful' : 'bad', facts.join('; '));
+  const head = createHeadline(view, isDown ? 'down' : 'not-working', isDown ? 'doubtful' : 'bad', facts.join('; '));
   return {
     ...head,
     reason: laterFailure?.reason ?? '',
@@ -325,8 +336,8 @@ function allWork(daemons: readonly LiveDaemon[]): boolean {
  * True if the service is active and passes its readiness check now. Without a check, being active is enough, unless the
  * last run found that the service did not work.
  */
-function isProvedNow({ unit, active, ready, detail }: LiveDaemon, { services }: Report): boolean {
+function isKnownToWork({ unit, active, ready, detail }: LiveDaemon, { services }: Report): boolean {
   const then = services.find(service => service.unit === unit)?.state;
-  const isBelieved = ready === undefined && detail === '' && then !== 'active' && then !== 'failed';
-  return active === 'active' && (ready === true || isBelieved);
+  const isAssumedReady = ready === undefined && detail === '' && then !== 'active' && then !== 'failed';
+  return active === 'active' && (ready === true || isAssumedReady);
 }

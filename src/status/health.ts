@@ -15,7 +15,7 @@ import { crashesOf, isUnchecked, notWorking, type StatusView } from './view.ts';
 /** The four levels of Nagios plugins. */
 export type Level = keyof typeof checkStatus;
 
-export interface Health {
+interface Health {
   readonly level: Level;
   readonly state: NodeState;
   readonly text: string;
@@ -35,22 +35,22 @@ export function healthOf(view: StatusView): Health {
     // A starting node is only WARNING during the first invocation of muster.service, so monitoring wakes nobody before the
     // deadline has passed once.
     const level = report.attempt && isRequiredServiceDown(view) ? 'CRITICAL' : 'WARNING';
-    const text = `${wordOf('in-progress')}: ${report.reason}${prefixed('; ', sinceTheBoot(report, running.sinceWritten))}`;
-    return { level, state: 'in-progress', text: [text, ...evidenceOf(view)].join('; ') };
+    const text = `${wordOf('in-progress')}: ${report.reason}${prefixed('; ', describeBootWait(report, running.sinceWritten))}`;
+    return { level, state: 'in-progress', text: [text, ...describeEvidence(view)].join('; ') };
   }
 
   const head = headlineOf(view);
-  const level = levelOf(view, head);
+  const level = chooseLevel(view, head);
   return { level, state: head.state, text: describe(view, head, level), command: view.obstacles[0]?.command };
 }
 
-function sinceTheBoot(report: Report, sinceWritten: Milliseconds): string {
+function describeBootWait(report: Report, sinceWritten: Milliseconds): string {
   return continuesBoot(report) ? timed('the boot has waited ', bootOf(report, sinceWritten)?.tookMs) : '';
 }
 
 const healthyStates: ReadonlySet<NodeState> = new Set<NodeState>(['ready', 'working', 'no-run']);
 
-function levelOf(view: StatusView, head: Headline): Level {
+function chooseLevel(view: StatusView, head: Headline): Level {
   const { obstacles, file } = view;
   if (isRequiredServiceDown(view) || head.state === 'failed') return 'CRITICAL';
   if (obstacles.some(({ blocks }) => blocks)) return 'CRITICAL';
@@ -87,18 +87,18 @@ function describe(view: StatusView, head: Headline, level: Level): string {
     isAlarming(nextBoot) && `after a reboot ${nextBoot.summary}; see: muster plan`,
     level === 'OK' && describeCluster(cluster),
     level === 'OK' && describeUnchecked(view),
-    ...evidenceOf(view),
+    ...describeEvidence(view),
   );
   return parts.join('; ');
 }
 
 function describeUnchecked({ unchecked = [], nextBoot }: StatusView): string {
-  const isBootOpen = nextBoot?.outcome === 'unknown' || nextBoot?.unfinished !== undefined;
-  const subjects = present(...unchecked.map(({ subject }) => subject), isBootOpen && 'part of the next boot');
+  const isForecastIncomplete = nextBoot?.outcome === 'unknown' || nextBoot?.unfinished !== undefined;
+  const subjects = present(...unchecked.map(({ subject }) => subject), isForecastIncomplete && 'part of the next boot');
   return prefixed('not checked: ', subjects.join(', '));
 }
 
-function evidenceOf(view: StatusView): string[] {
+function describeEvidence(view: StatusView): string[] {
   const failed = view.failedUnits?.map(({ unit }) => unit) ?? [];
   return present(
     view.isStoppedOnPurpose && 'stopped on purpose',
@@ -107,7 +107,7 @@ function evidenceOf(view: StatusView): string[] {
   );
 }
 
-const longestLine = 240;
+const maxLineLength = 240;
 
 /**
  * Formats the one line of `muster status --check`. It is kept short and free of `|`, because NRPE cuts at 1024 bytes
@@ -118,6 +118,6 @@ export function checkLine({ level, text, command }: Omit<Health, 'state'>): stri
   const toDo = prefixed('; to do: ', safeLine(command ?? ''));
   // Omit the suggested command if it is too long or contains `|`, because a shortened or altered command would be
   // wrong.
-  const tail = toDo.length <= longestLine / 2 && !toDo.includes('|') ? toDo : '';
-  return `${cut(line, longestLine - tail.length, { utf8: false })}${tail}\n`;
+  const tail = toDo.length <= maxLineLength / 2 && !toDo.includes('|') ? toDo : '';
+  return `${cut(line, maxLineLength - tail.length, { utf8: false })}${tail}\n`;
 }

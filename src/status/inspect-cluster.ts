@@ -7,7 +7,7 @@ import { whyNotLoaded } from '../systemd/failures.ts';
 import { isUp } from '../systemd/systemd.ts';
 import type { Observer } from './observer.ts';
 
-export type ClusterInspection =
+type ClusterInspection =
   | { readonly is: 'seen'; readonly overview: ClusterOverview }
   | { readonly is: 'unseen'; readonly reason: string };
 

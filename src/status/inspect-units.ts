@@ -42,9 +42,9 @@ export async function inspectUnits(config: Config | undefined, inspection: Inspe
   const { caller, ports, signal } = inspection;
   const isUser = caller.bus === 'user';
   const listed = config?.services.map(({ unit }) => unit) ?? (await installedDaemons(ports));
-  const isWhole = isUser || [corosync, pacemaker].every(daemon => listed.includes(daemon));
-  const units = isWhole ? listed : [...listed, ...(await enabledButUnlisted(listed, ports.systemd))];
-  const [bootUnit, ofFailedUnits, lockspace, crashLoops, ...checks] = await Promise.all([
+  const isListComplete = isUser || [corosync, pacemaker].every(daemon => listed.includes(daemon));
+  const units = isListComplete ? listed : [...listed, ...(await enabledButUnlisted(listed, ports.systemd))];
+  const [bootUnit, failedUnitObstacles, lockspace, crashLoops, ...checks] = await Promise.all([
     isUser ? undefined : inspectBootUnit(ports),
     isUser ? [] : inspectFailedUnits(units, ports),
     isUser ? undefined : abandonedLockspace(ports.files),
@@ -54,7 +54,7 @@ export async function inspectUnits(config: Config | undefined, inspection: Inspe
 
   // Query only the responsive daemons for cluster problems, because one that has just hung would delay the status
   // again.
-  const answering = checks.filter(mayBeAsked).map(({ daemon }) => daemon.unit);
+  const answering = checks.filter(isResponsive).map(({ daemon }) => daemon.unit);
   const { view, node } = checks.find(check => check.answer?.view)?.answer ?? {};
   const {
     obstacles,
@@ -71,7 +71,7 @@ export async function inspectUnits(config: Config | undefined, inspection: Inspe
     daemons: checks.map(({ daemon }) => daemon),
     finished: checks.filter(({ isFinished }) => isFinished).map(({ daemon }) => daemon.unit),
     cluster: mergeClusterFacts(checks),
-    obstacles: lockspace ? [lockspace] : [...obstacles, ...standing, ...crashLoops, ...ofFailedUnits],
+    obstacles: lockspace ? [lockspace] : [...obstacles, ...standing, ...crashLoops, ...failedUnitObstacles],
   };
 }
 
@@ -88,7 +88,7 @@ async function installedDaemons({ files }: Pick<Ports, 'files'>): Promise<string
  * True if muster may send the daemon further queries: it has answered its readiness check, or is active and has no such
  * check.
  */
-function mayBeAsked({ daemon, cluster }: DaemonCheck): boolean {
+function isResponsive({ daemon, cluster }: DaemonCheck): boolean {
   if (cluster) return true;
   return daemon.ready ?? (daemon.active === 'active' && !daemon.detail);
 }
@@ -100,7 +100,7 @@ function mayUpdateAlarms(checks: readonly DaemonCheck[], { caller }: Inspection)
 
 function isSilentDaemon(check: DaemonCheck): boolean {
   const { unit, active } = check.daemon;
-  return [corosync, pacemaker, pacemakerRemote].includes(unit) && active === 'active' && !mayBeAsked(check);
+  return [corosync, pacemaker, pacemakerRemote].includes(unit) && active === 'active' && !isResponsive(check);
 }
 
 /**
@@ -139,7 +139,7 @@ async function inspectSecondRole({ systemd }: Ports): Promise<Obstacle[]> {
  */
 async function inspectFallback({ files }: Ports): Promise<Obstacle[]> {
   const noted = await readFallbackNote(files);
-  return noted.length > 0 ? noted : fellBack(`${fallbackUnit} has failed`);
+  return noted.length > 0 ? noted : describeFallbackStart(`${fallbackUnit} has failed`);
 }
 
 /**
@@ -148,10 +148,10 @@ async function inspectFallback({ files }: Ports): Promise<Obstacle[]> {
  */
 export async function readFallbackNote(files: Pick<Ports['files'], 'read'>): Promise<Obstacle[]> {
   const note = (await files.read(fallbackNote).catch(logError))?.trim();
-  return note ? fellBack(note) : [];
+  return note ? describeFallbackStart(note) : [];
 }
 
-function fellBack(message: string): Obstacle[] {
+function describeFallbackStart(message: string): Obstacle[] {
   const remedy = 'see why: journalctl -b -u muster -u muster-fallback; repair that; then: systemctl restart muster';
   return [{ code: 'fell-back', severity: 'warning', effect: 'muster could not run', blocks: false, message, remedy }];
 }
@@ -166,11 +166,11 @@ async function inspectBootUnit({ systemd }: Pick<Ports, 'systemd'>): Promise<Boo
     isEnabled: unitFileState.startsWith('enabled'),
     active: activeState,
     isStarting: activeState === 'activating' || isQueued || subState === 'auto-restart',
-    failure: activeState === 'failed' ? failureOf(details) : undefined,
+    failure: activeState === 'failed' ? describeFailure(details) : undefined,
   };
 }
 
-function failureOf(details: UnitDetails): BootFailure {
+function describeFailure(details: UnitDetails): BootFailure {
   return {
     exitStatus: endOf(details).exitStatus || undefined,
     how: whyServiceDown(details).fact,

@@ -37,7 +37,7 @@ const timeoutMs: Milliseconds = 5000;
 export async function inspectNode(
   caller: Observer,
   signal: AbortSignal,
-  manner: Pick<Inspection, 'isBrief'>,
+  options: Pick<Inspection, 'isBrief'>,
   forecast?: NextBoot,
 ): Promise<StatusView> {
   const { host, bootId } = caller.system.identity();
@@ -54,10 +54,18 @@ export async function inspectNode(
     enable: await forThisNode(enableCluster(config?.services ?? []), caller.host.files),
     lastBoot: await forThisNode(seeLastBoot, caller.host.files),
   };
-  const stored = { host, bootId, file: await fileViewOf(caller, loaded), optional, crashes, commands, ...lastRun };
+  const stored = {
+    host,
+    bootId,
+    file: await inspectConfigFile(caller, loaded),
+    optional,
+    crashes,
+    commands,
+    ...lastRun,
+  };
 
-  const asking = caller.withPortsToLook(async ports => {
-    const inspection = { caller, ports, signal, timeoutMs, ...manner };
+  const gathering = caller.withPortsToLook(async ports => {
+    const inspection = { caller, ports, signal, timeoutMs, ...options };
     const [units, rechecks, nextBoot, { waiting, stopped, leftDown }] = await Promise.all([
       inspectUnits(config, inspection).then(seen => withNeeds(seen, loaded, inspection)),
       ended && config ? recheck(ended, config, inspection) : [],
@@ -80,7 +88,7 @@ export async function inspectNode(
     return withEvidence({ ...stored, ...live, obstacles, stoppedUnits: stopped }, inspection);
   });
 
-  return asking.catch(async (error: unknown) => {
+  return gathering.catch(async (error: unknown) => {
     if (!(error instanceof SystemdError)) throw error;
     caller.notice('daemons-unseen', { reason: error.message });
     const obstacles = await readFallbackNote(caller.host.files);
@@ -145,7 +153,7 @@ async function readRun(caller: Observer): Promise<Pick<StatusView, 'report' | 'r
   return { report, running: undefined, writtenAtMs: undefined, isUnseen };
 }
 
-async function fileViewOf(caller: Observer, { diagnostics }: LoadResult): Promise<FileView> {
+async function inspectConfigFile(caller: Observer, { diagnostics }: LoadResult): Promise<FileView> {
   if (!diagnostics) return { is: 'valid' };
   const path = caller.givenFile ?? defaultFile;
   const isMissing = (await caller.host.files.type(path).catch(logErrorAndUse('unreadable'))) === undefined;

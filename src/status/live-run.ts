@@ -25,8 +25,8 @@ export const statePath = ({ runtime }: Pick<Observer, 'runtime'>): string => `${
 /** Returns the content of the state file, or undefined if there is none or it cannot be read. */
 export async function readState(caller: StateReader, notice = caller.notice): Promise<StateDocument | undefined> {
   const file = statePath(caller);
-  const unseen = (error: unknown) => notice('run-unseen', { reason: messageOf(error) });
-  const text = await readReports(caller.host.files, file).catch(unseen);
+  const reportUnreadable = (error: unknown) => notice('run-unseen', { reason: messageOf(error) });
+  const text = await readReports(caller.host.files, file).catch(reportUnreadable);
   if (text === undefined) return undefined;
 
   const state = parseState(text);

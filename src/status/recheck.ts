@@ -26,17 +26,17 @@ const timeoutMs: Milliseconds = 3000;
  * only another start can show whether the cause is gone.
  */
 export async function recheck(report: Report, config: Config, inspection: Inspection): Promise<Recheck[]> {
-  const attempt = (perform: (bounded: Inspection) => Promise<Recheck | undefined>) =>
-    runCheckWithTimeout({ ...inspection, timeoutMs }, perform).catch(logError);
+  const tryCheck = (check: (bounded: Inspection) => Promise<Recheck | undefined>) =>
+    runCheckWithTimeout({ ...inspection, timeoutMs }, check).catch(logError);
 
   const checks = missedPrerequisites(report).map(async missed => {
-    const seen = await attempt(bounded => recheckPrerequisite(missed, config, bounded));
+    const seen = await tryCheck(bounded => recheckPrerequisite(missed, config, bounded));
     const fact = `${missed.name} gave no answer now, and was not met in the last run: ${missed.detail}`;
     return { name: missed.name, ...(seen ?? { isResolved: false, fact }) };
   });
   if (checks.length > 0) return Promise.all(checks);
 
-  const cause = await attempt(bounded =>
+  const cause = await tryCheck(bounded =>
     report.outcome === 'held' ? recheckHold(report, config, bounded) : recheckFailure(report, config, bounded),
   );
   return cause ? [cause] : [];

@@ -29,9 +29,9 @@ import { firstWordOf, headlineOf, type Headline } from './headline.ts';
 import { crashesOf, type LiveDaemon, type StatusView } from './view.ts';
 
 /** The most progress lines that `muster status` shows for a run in progress. `muster report` shows all of them. */
-const mostLines = 4;
+const maxLines = 4;
 /** The most items of one list that the text names. The JSON has all of them. */
-const mostListed = 20;
+const maxListed = 20;
 
 export function renderStatus(view: StatusView, style: Style): string {
   const { report, running, cluster, file } = view;
@@ -88,14 +88,14 @@ function addLastRun(page: Page, report: Report, { bootId }: StatusView, { isOfRu
 }
 
 function addRunning(page: Page, report: Report, { pid, sinceWritten }: NonNullable<StatusView['running']>): void {
-  const state = stateOf(report);
+  const state = replayState(report);
   const elapsed = report.durationMs + sinceWritten;
   const where = `${page.clean(report.host)} (${describeTrigger(report)}, pid ${pid})`;
 
   page.add(`${page.paint('in progress', 'doubtful')} for ${formatDuration(sinceBoot(state, elapsed))} on ${where}`);
   if (state.stop) page.say('  ', stopMeaning[state.stop.cause]);
   if (state.held) page.say('  ', `held: ${state.held.reason}`);
-  page.add(...progressLines(state, elapsed, { ...page.style, most: mostLines, isWhole: true }));
+  page.add(...progressLines(state, elapsed, { ...page.style, most: maxLines, isWhole: true }));
   page.remedy('  to do:   ', adviceWhileWaiting(report));
 }
 
@@ -103,7 +103,7 @@ function addRunning(page: Page, report: Report, { pid, sinceWritten }: NonNullab
  * Rebuilds the state of a run by replaying the events in its report. The latest result of each prerequisite comes from
  * `report.prerequisites` instead, because a report drops some events of a prerequisite that keeps changing.
  */
-function stateOf(report: Report): RunState {
+function replayState(report: Report): RunState {
   const { events, prerequisites } = report;
   const replayed = events.reduce(apply, initialState);
   // The events of 0.1.0 to 0.3.0 lack the sum of the boot.
@@ -124,7 +124,7 @@ function addUnchecked(page: Page, { unchecked = [] }: StatusView): void {
 function addChoices(page: Page, { choices = [], isStoppedOnPurpose }: StatusView): void {
   if (isStoppedOnPurpose) page.say('  chosen:  ', 'somebody has stopped the cluster on this node; it has not failed');
   const messages = choices.map(({ message }) => message);
-  if (messages.length > 0) page.say('  chosen:  ', shortList(messages, mostListed, '; '));
+  if (messages.length > 0) page.say('  chosen:  ', shortList(messages, maxListed, '; '));
 }
 
 function addEvidence(page: Page, view: StatusView): void {
@@ -135,7 +135,7 @@ function addEvidence(page: Page, view: StatusView): void {
     page.say('  failed:  ', `${count(failedUnits.length - mostFailed, 'more unit')}; see: systemctl --failed`);
 
   const counts = failCounts.map(failCount => `${failCount.resource} on ${failCount.node}: ${describeCount(failCount)}`);
-  if (counts.length > 0) page.say('  fail counts: ', shortList(counts, mostListed, '; '));
+  if (counts.length > 0) page.say('  fail counts: ', shortList(counts, maxListed, '; '));
 
   const crashes = crashesOf(view);
   if (crashes === undefined) return;
@@ -148,7 +148,7 @@ function addWaiting(page: Page, { waiting = [] }: StatusView): void {
   const phase = waiting.some(({ queued }) => queued) ? 'the boot waits' : 'the boot has ended';
   const units = shortList(
     waiting.map(({ unit }) => unit),
-    mostListed,
+    maxListed,
   );
   page.say('  units:   ', `${phase}, and these start with the cluster: ${units}`);
 }
@@ -161,7 +161,7 @@ function addStoppedUnits(page: Page, { stoppedUnits = [], daemons }: StatusView)
   const names = stoppedUnits.map(unit => shellQuote(unit)).join(' ');
   page.say(
     '  stopped: ',
-    `these stay down, because a stop or a conflict has reached them: ${shortList(stoppedUnits, mostListed)}`,
+    `these stay down, because a stop or a conflict has reached them: ${shortList(stoppedUnits, maxListed)}`,
   );
   page.remedy('           ', `to start them${when}: systemctl start ${names}`);
 }

@@ -19,7 +19,7 @@ export interface WaitingUnit {
   readonly queued: boolean;
 }
 
-export interface WaitingView {
+interface WaitingView {
   readonly waiting: readonly WaitingUnit[];
   /** The units that have waited, and stay down because of a stop or a conflict. */
   readonly stopped: readonly string[];
@@ -31,9 +31,9 @@ type WaitingPorts = Pick<Ports, 'files' | 'systemd'>;
 
 export const nothingWaits: WaitingView = { waiting: [], stopped: [], leftDown: [] };
 /** A unit that has stayed active this long has come up. Its later failure has nothing to do with the wait. */
-const provenAfter: Milliseconds = 60_000;
+const minUptimeMs: Milliseconds = 60_000;
 /** systemd keeps only the times of the last start. One that is later than this says nothing about the first. */
-const startsWithin: Milliseconds = 600_000;
+const firstStartWindowMs: Milliseconds = 600_000;
 
 export async function inspectWaitingUnits(ports: WaitingPorts): Promise<WaitingView> {
   // Most boots leave no list, and then systemd is not asked.
@@ -49,16 +49,16 @@ export async function inspectWaitingUnits(ports: WaitingPorts): Promise<WaitingV
 async function inspectBeforeStart(listed: readonly ParkedUnit[], ports: WaitingPorts): Promise<WaitingView> {
   const others = listed.filter(({ unit }) => !clusterDaemons.includes(unit));
   const { takenAlong } = await judgeBoundUnits(listed, ports);
-  const [{ stopped }, owedLines, states] = await Promise.all([
+  const [{ stopped }, pendingLines, states] = await Promise.all([
     findStops(listed, ports, takenAlong),
     findOwed(others, ports.systemd),
     ports.systemd.list(others.map(({ unit }) => unit)),
   ]);
-  const owed = owedLines.map(({ unit }) => unit);
+  const pending = pendingLines.map(({ unit }) => unit);
   const waiting = states
     .map(({ name, job, activeState }) => ({ unit: name, queued: job !== undefined && activeState === 'inactive' }))
-    .filter(({ unit, queued }) => !stopped.has(unit) && (queued || owed.includes(unit)));
-  return { waiting, stopped: owed.filter(unit => stopped.has(unit)), leftDown: [] };
+    .filter(({ unit, queued }) => !stopped.has(unit) && (queued || pending.includes(unit)));
+  return { waiting, stopped: pending.filter(unit => stopped.has(unit)), leftDown: [] };
 }
 
 async function inspectAfterStart(waited: readonly ParkedUnit[], ports: WaitingPorts): Promise<WaitingView> {
@@ -74,7 +74,7 @@ async function inspectAfterStart(waited: readonly ParkedUnit[], ports: WaitingPo
 
 async function findNeverUp(lines: readonly ParkedUnit[], systemd: Systemd): Promise<string[]> {
   const states = await systemd.list(lines.map(({ unit }) => unit));
-  const down = lines.filter((_, place) => isInactive(states[place]) && states[place]?.job === undefined);
+  const down = lines.filter((_, index) => isInactive(states[index]) && states[index]?.job === undefined);
   const found = down.map(async (line): Promise<string[]> => {
     const facts = await systemd.unit(line.unit);
     if (facts.loadState !== 'loaded' || isSwitchedOff(line, facts)) return [];
@@ -87,9 +87,9 @@ async function findNeverUp(lines: readonly ParkedUnit[], systemd: Systemd): Prom
 async function mayHaveComeUp(facts: UnitFacts, systemd: Systemd): Promise<boolean> {
   if (!hasFailed(facts)) return isInThisBoot(Math.max(facts.conditionAt, facts.inactiveExitAt), systemd);
   if (facts.activeEnterAt === 0 && facts.triggeredBy.length === 0) return false;
-  if (facts.activeExitAt - facts.activeEnterAt >= provenAfter) return true;
+  if (facts.activeExitAt - facts.activeEnterAt >= minUptimeMs) return true;
   const daemons = await Promise.all(clusterDaemons.map(daemon => systemd.unit(daemon)));
-  return daemons.every(({ activeEnterAt }) => facts.inactiveExitAt > activeEnterAt + startsWithin);
+  return daemons.every(({ activeEnterAt }) => facts.inactiveExitAt > activeEnterAt + firstStartWindowMs);
 }
 
 export function warnOfLeftDown(units: readonly string[]): Obstacle[] {

@@ -47,7 +47,7 @@ export async function onSampleFile(
  * Matches what corosync-qdevice logs when the quorum server accepts its connection and then drops it. A server that is
  * switched off causes other lines.
  */
-const hangsUp = /Disconnecting from server|certificate verification failure/;
+const disconnectPattern = /Disconnecting from server|certificate verification failure/;
 
 export async function droppedByDevice(ports: Ports, signal: AbortSignal): Promise<Obstacle | undefined> {
   if (!quorumOptions((await readCorosyncConf(ports.files)) ?? '').hasDevice) return undefined;
@@ -59,7 +59,7 @@ export async function droppedByDevice(ports: Ports, signal: AbortSignal): Promis
   const connection = deviceConnection(answer);
   if (!connection || connection.state.startsWith('Connected')) return undefined;
   // muster requires two logged disconnects, because a single one may come from a restart of the quorum server.
-  if (lines.filter(line => hangsUp.test(line)).length < 2) return undefined;
+  if (lines.filter(line => disconnectPattern.test(line)).length < 2) return undefined;
 
   const host = connection.server.replace(/:\d+$/, '');
   const message = `the quorum server ${host} accepts the connection of corosync-qdevice, which then breaks, most often because of new certificates`;
@@ -78,12 +78,12 @@ export async function droppedByDevice(ports: Ports, signal: AbortSignal): Promis
  * How long pacemaker_remote may run without a connection from the cluster before muster warns. A cluster that expects
  * this node tries to connect every few seconds.
  */
-const connectsWithin: Milliseconds = 30_000;
+const connectTimeoutMs: Milliseconds = 30_000;
 
 export async function unconnectedRemote({ systemd, files, clock }: Ports): Promise<Obstacle | undefined> {
   if ((await isRemoteConnected(files)) !== false) return undefined;
   const { activeEnterAt } = await systemd.details(pacemakerRemote);
-  if (clock.now() - activeEnterAt < connectsWithin) return undefined;
+  if (clock.now() - activeEnterAt < connectTimeoutMs) return undefined;
 
   // The remedy must name the cluster resource that connects to this remote node. That has the node's name, which is
   // usually the short host name.

@@ -31,7 +31,7 @@ interface Peer {
   readonly isProvenOff: boolean;
 }
 
-interface Scene {
+interface Membership {
   readonly votes: QuorumAfter;
   /** True if corosync withholds quorum until it has seen all nodes once (`wait_for_all`). */
   readonly waits: boolean;
@@ -46,12 +46,12 @@ interface Scene {
  * For this long after a node was fenced, muster trusts that it is still off. Later, somebody may have switched it on
  * again.
  */
-const proofLasts: Milliseconds = 600_000;
+const fencingProofLifetimeMs: Milliseconds = 600_000;
 const pcsdPort = 2224;
 const removeNode = 'pcs cluster node remove NODE --skip-offline --force';
 const restart = 'systemctl stop pacemaker corosync && muster up';
 
-interface Views {
+interface CrmMonSource {
   /** The cluster state that the caller last read from crm_mon, if any. */
   readonly view: CrmView | undefined;
   readonly askView: () => Promise<CrmView | undefined>;
@@ -62,45 +62,45 @@ interface Views {
  * only corosync, because crm_mon takes ten times as long.
  */
 export async function missingPeers(
-  { view: last, askView }: Views,
+  { view: last, askView }: CrmMonSource,
   ports: Ports,
   signal: AbortSignal,
 ): Promise<Obstacle[]> {
-  const askVotes = async () => quorumAfterLeaving(await quorumLook(ports, signal));
-  const isCalm = last?.dc !== undefined && last.toBeFenced.length === 0;
+  const queryVotes = async () => quorumAfterLeaving(await quorumLook(ports, signal));
+  const hasDcAndNoFencing = last?.dc !== undefined && last.toBeFenced.length === 0;
 
   for (let search = 1; ; search++) {
-    const votes = await askVotes();
+    const votes = await queryVotes();
     if (!votes) return [];
 
     const isComplete = votes.isQuorateNow && votes.totalVotes >= votes.expectedVotes;
-    const isHealthy = isCalm && isComplete;
+    const isHealthy = hasDcAndNoFencing && isComplete;
     const view = isHealthy ? last : await askView();
     const nodeCheck = isComplete ? onSampleFile(votes, view, ports) : droppedByDevice(ports, signal);
-    const ofNode = await nodeCheck.catch(logError);
-    const ofPeers = isHealthy ? undefined : await searchPeers({ votes, view }, ports, signal);
+    const nodeObstacle = await nodeCheck.catch(logError);
+    const peerObstacle = isHealthy ? undefined : await searchPeers({ votes, view }, ports, signal);
 
-    const found = [ofNode, ofPeers].filter(obstacle => obstacle !== undefined);
+    const found = [nodeObstacle, peerObstacle].filter(obstacle => obstacle !== undefined);
     // Probing the missing peers takes seconds, in which a booting peer often joins. If the vote count has changed
     // meanwhile, muster checks once more.
-    if (!ofPeers || search === 2 || (await askVotes())?.totalVotes === votes.totalVotes) return found;
+    if (!peerObstacle || search === 2 || (await queryVotes())?.totalVotes === votes.totalVotes) return found;
   }
 }
 
 async function searchPeers(
-  seen: Pick<Scene, 'votes' | 'view'>,
+  seen: Pick<Membership, 'votes' | 'view'>,
   ports: Ports,
   signal: AbortSignal,
 ): Promise<Obstacle | undefined> {
   const { votes, view } = seen;
   const unclean = view?.nodes.filter(node => node.unclean && view.toBeFenced.includes(node.name)) ?? [];
-  if (votes.isQuorateNow && unclean.length > 0) return unfenced(unclean);
-  if (votes.isQuorateNow && !(await mayBeSplit(seen, ports, signal))) return view && fencingPending(view);
+  if (votes.isQuorateNow && unclean.length > 0) return describeUncleanPeers(unclean);
+  if (votes.isQuorateNow && !(await mayBeSplit(seen, ports, signal))) return view && describePendingFencing(view);
 
   const waits = !votes.isQuorateNow && (await waitsForAll(ports, signal));
   const known = { ...seen, waits, conf: (await readCorosyncConf(ports.files).catch(logError)) ?? '' };
   const [peers, missingCarrier] = await Promise.all([
-    askPeers(known, ports, signal),
+    probeMissingPeers(known, ports, signal),
     findMissingCarrier(ports, signal),
   ]);
   const obstacle = membershipObstacle({ ...known, peers, missingCarrier });
@@ -111,8 +111,12 @@ async function searchPeers(
  * True if the absent node of a two-node cluster may be running a cluster of its own (split brain). With `two_node`,
  * each has quorum alone, which is harmless only after a clean leave or fencing.
  */
-async function mayBeSplit(scene: Pick<Scene, 'votes' | 'view'>, ports: Ports, signal: AbortSignal): Promise<boolean> {
-  const { votes, view } = scene;
+async function mayBeSplit(
+  membership: Pick<Membership, 'votes' | 'view'>,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { votes, view } = membership;
   if (votes.staying.length > 0 || 2 * votes.totalVotes > votes.expectedVotes) return false;
   if (view?.nodes.some(node => !node.online && node.expected_up === 'true') === true) return true;
   const { stdout } = await ports.commands.run(['corosync-cmapctl', 'runtime.'], { timeout: 3000, signal });
@@ -129,7 +133,11 @@ function cutsPower(view: CrmView | undefined): boolean {
   return devices.length > 0 && !devices.some(({ agent }) => others.test(agent));
 }
 
-function askPeers({ votes, view, conf }: Omit<Scene, 'peers'>, ports: Ports, signal: AbortSignal): Promise<Peer[]> {
+function probeMissingPeers(
+  { votes, view, conf }: Omit<Membership, 'peers'>,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<Peer[]> {
   const members = [votes.own, ...votes.staying].map(String);
   const known = view?.nodes.filter(({ type }) => type !== 'remote') ?? [];
   const listed = clusterNodes(conf);
@@ -149,7 +157,7 @@ function askPeers({ votes, view, conf }: Omit<Scene, 'peers'>, ports: Ports, sig
     const { addresses, answers } = await probe(node, { port: pcsdPort, limit: 1000 }, ports, signal);
 
     const [last] = view?.fenced.filter(fencing => fencing.node === name).sort((a, b) => b.at - a.at) ?? [];
-    const wasFencedRecently = last?.action === 'off' && Math.abs(now - last.at) < proofLasts;
+    const wasFencedRecently = last?.action === 'off' && Math.abs(now - last.at) < fencingProofLifetimeMs;
     const isOff = wasFencedRecently && (last.isByHand || cutsPower(view));
     const isPortClosed = answers && (await isRingPortClosed(node, conf, ports, signal));
     return { name, addresses, answers, isPortClosed, isProvenOff: isOff && own?.unclean !== true && !answers };
@@ -169,20 +177,20 @@ export function withoutQuorum(peer: Pick<Peer, 'name' | 'answers'>, waits: boole
   return found ? [found] : [];
 }
 
-function membershipObstacle(scene: Scene): Obstacle | undefined {
-  const { votes, waits, view, conf } = scene;
-  const found = explainMembership(scene);
+function membershipObstacle(membership: Membership): Obstacle | undefined {
+  const { votes, waits, view, conf } = membership;
+  const found = explainMembership(membership);
   if (found === undefined) return undefined;
 
   const blocks = !votes.isQuorateNow && view?.noQuorumPolicy !== 'ignore';
   const lacksDevice = !votes.isQuorateNow && !waits && quorumOptions(conf).hasDevice;
   const remedy = `${lacksDevice ? 'check whether the quorum device votes for this node: corosync-qdevice-tool -s; ' : ''}${found.remedy}`;
   const effect = blocks ? `${found.effect}, so no resource starts` : found.effect;
-  const message = `${found.message}. ${describeHarm(scene, blocks)}`;
+  const message = `${found.message}. ${describeHarm(membership, blocks)}`;
   return { ...found, severity: 'warning', effect, blocks, remedy, message };
 }
 
-function describeHarm({ votes, waits }: Scene, blocks: boolean): string {
+function describeHarm({ votes, waits }: Membership, blocks: boolean): string {
   if (votes.isQuorateNow)
     return 'If the cluster runs there too, both sides may run the same resources or fence each other';
 
@@ -192,16 +200,16 @@ function describeHarm({ votes, waits }: Scene, blocks: boolean): string {
   return blocks ? `${lacking}, so it starts no resources` : lacking;
 }
 
-type Found = Pick<Obstacle, 'effect' | 'message' | 'remedy'> & { readonly code: WarningCode };
+type Explanation = Pick<Obstacle, 'effect' | 'message' | 'remedy'> & { readonly code: WarningCode };
 
-function explainMembership(scene: Scene): Found | undefined {
-  const networkFault = onLoopback(scene) ?? unseen(scene);
+function explainMembership(membership: Membership): Explanation | undefined {
+  const networkFault = explainLoopbackRing(membership) ?? explainReachablePeers(membership);
   if (networkFault) return networkFault;
-  if (scene.votes.isQuorateNow) return undefined;
-  return tooManyExpected(scene) ?? fenced(scene) ?? silent(scene);
+  if (membership.votes.isQuorateNow) return undefined;
+  return explainExpectedVotes(membership) ?? explainFencedPeers(membership) ?? explainSilentPeers(membership);
 }
 
-function tooManyExpected({ votes, conf }: Scene): Found | undefined {
+function explainExpectedVotes({ votes, conf }: Membership): Explanation | undefined {
   const { expectedVotes, totalVotes, staying } = votes;
   const listed = clusterNodes(conf).length;
   const areAllHere = listed > 0 && staying.length + 1 >= listed;
@@ -219,7 +227,7 @@ function tooManyExpected({ votes, conf }: Scene): Found | undefined {
   };
 }
 
-function onLoopback({ votes, peers }: Scene): Found | undefined {
+function explainLoopbackRing({ votes, peers }: Membership): Explanation | undefined {
   const rings = peers.map(({ name, addresses }) => ({ name, address: addresses[0] ?? '' }));
   const node = [{ name: 'this node', address: votes.address }, ...rings].find(({ address }) => isLoopback(address));
   if (!node) return undefined;
@@ -230,12 +238,12 @@ function onLoopback({ votes, peers }: Scene): Found | undefined {
   return { code: 'ring-loopback', effect: `the ring uses ${address}`, message, remedy };
 }
 
-function unseen({ peers, conf }: Scene): Found | undefined {
+function explainReachablePeers({ peers, conf }: Membership): Explanation | undefined {
   const alive = peers.filter(({ answers }) => answers);
   if (alive.length === 0) return undefined;
 
-  const names = namesOf(alive);
-  const ports = portsOf(conf);
+  const names = formatNodeNames(alive);
+  const ports = formatRingPorts(conf);
   const message = alive.every(({ isPortClosed }) => isPortClosed)
     ? `${names} answered on the network, but no corosync listens there on this cluster's port. Its cluster is stopped, or it uses another port`
     : `${names} answered on the network, but corosync gets no packets from there`;
@@ -243,11 +251,11 @@ function unseen({ peers, conf }: Scene): Found | undefined {
   return { code: 'peer-unseen', effect: `corosync does not see ${names}`, message, remedy };
 }
 
-function unfenced(nodes: CrmView['nodes']): Obstacle {
-  const names = namesOf(nodes);
+function describeUncleanPeers(nodes: CrmView['nodes']): Obstacle {
+  const names = formatNodeNames(nodes);
   const effect = `resources wait for the fencing of ${names}`;
   const message = `the cluster must fence ${names}, and no fencing has succeeded yet. Until then pacemaker recovers no resources`;
-  const remedy = `if this lasts, see why: stonith_admin --history "*"; repair the fence device; then: ${fence(nodes)}; for a broken device or a firewall between the nodes: muster explain peer-unclean`;
+  const remedy = `if this lasts, see why: stonith_admin --history "*"; repair the fence device; then: ${formatFenceCommand(nodes)}; for a broken device or a firewall between the nodes: muster explain peer-unclean`;
   return { code: 'peer-unclean', severity: 'warning', effect, blocks: true, message, remedy };
 }
 
@@ -255,8 +263,8 @@ function unfenced(nodes: CrmView['nodes']): Obstacle {
  * Warns about a node that pacemaker shows as online while its fencing is still pending. muster does not count this as
  * keeping resources from starting, because pacemaker's fencing history can hold a stale entry.
  */
-function fencingPending({ nodes, beingFenced }: CrmView): Obstacle | undefined {
-  const names = namesOf(nodes.filter(({ name, online }) => online && beingFenced.includes(name)));
+function describePendingFencing({ nodes, beingFenced }: CrmView): Obstacle | undefined {
+  const names = formatNodeNames(nodes.filter(({ name, online }) => online && beingFenced.includes(name)));
   if (names === '') return undefined;
   const effect = `the fencing of ${names} is pending`;
   const message = `pacemaker shows ${names} online, but a fence device may cut the power there at any moment. Resources may wait for that`;
@@ -268,20 +276,20 @@ function fencingPending({ nodes, beingFenced }: CrmView): Obstacle | undefined {
  * Reports that all missing peers were fenced and are off. Only then does muster advise forcing quorum without them,
  * because they cannot be running resources.
  */
-function fenced({ votes, waits, peers }: Scene): Found | undefined {
+function explainFencedPeers({ votes, waits, peers }: Membership): Explanation | undefined {
   if (peers.length === 0 || !peers.every(({ isProvenOff }) => isProvenOff)) return undefined;
   const steps = waits ? ['pcs quorum unblock'] : [];
   if (votes.totalVotes < votes.quorum || !waits) steps.push(`corosync-quorumtool -e ${votes.totalVotes}`);
-  const message = `the cluster has the confirmation that fencing has switched off ${namesOf(peers)}`;
-  const remedy = `if nobody has switched the power on again since, continue without ${namesOf(peers)}: ${steps.join(' && ')}; the next boot waits again, unless you remove each node that is gone for good: ${removeNode}`;
-  return { code: 'peer-fenced', effect: `quorum still needs ${namesOf(peers)}`, message, remedy };
+  const message = `the cluster has the confirmation that fencing has switched off ${formatNodeNames(peers)}`;
+  const remedy = `if nobody has switched the power on again since, continue without ${formatNodeNames(peers)}: ${steps.join(' && ')}; the next boot waits again, unless you remove each node that is gone for good: ${removeNode}`;
+  return { code: 'peer-fenced', effect: `quorum still needs ${formatNodeNames(peers)}`, message, remedy };
 }
 
-function silent({ peers, view, conf, missingCarrier }: Scene): Found {
-  const open = peers.filter(({ isProvenOff }) => !isProvenOff);
-  const names = namesOf(open) || 'the other nodes';
-  const canFence = open.length > 0 && cutsPower(view);
-  const byDevice = `fence first: ${fence(open)} && muster status; if that fails`;
+function explainSilentPeers({ peers, view, conf, missingCarrier }: Membership): Explanation {
+  const possiblyRunning = peers.filter(({ isProvenOff }) => !isProvenOff);
+  const names = formatNodeNames(possiblyRunning) || 'the other nodes';
+  const canFence = possiblyRunning.length > 0 && cutsPower(view);
+  const byDevice = `fence first: ${formatFenceCommand(possiblyRunning)} && muster status; if that fails`;
   const afterwards = `this node then continues by itself; for a node that is gone for good${canFence ? `, ${byDevice}` : ''}: muster explain peer-silent`;
   if (missingCarrier !== undefined) {
     return {
@@ -293,7 +301,7 @@ function silent({ peers, view, conf, missingCarrier }: Scene): Found {
   }
 
   const message = `there is no answer from ${names}, and muster cannot tell a node that is off from one that is cut off`;
-  const remedy = `start ${names}, or repair the network and the firewall (UDP ${portsOf(conf)}); ${afterwards}`;
+  const remedy = `start ${names}, or repair the network and the firewall (UDP ${formatRingPorts(conf)}); ${afterwards}`;
   return { code: 'peer-silent', effect: `this node waits for ${names}`, message, remedy };
 }
 
@@ -321,12 +329,12 @@ async function withCause(obstacle: Obstacle, ports: Ports, signal: AbortSignal):
   return { ...obstacle, message, remedy: `${repair.remedy}; then: ${restart}` };
 }
 
-function namesOf(nodes: readonly Pick<Peer, 'name'>[]): string {
+function formatNodeNames(nodes: readonly Pick<Peer, 'name'>[]): string {
   const names = nodes.map(({ name }) => name);
   return joinNames(names, 3);
 }
 
-function fence(nodes: readonly Pick<Peer, 'name'>[]): string {
+function formatFenceCommand(nodes: readonly Pick<Peer, 'name'>[]): string {
   return nodes.map(({ name }) => `stonith_admin --fence ${shellQuote(name)}`).join(' && ');
 }
 
@@ -334,7 +342,7 @@ function fence(nodes: readonly Pick<Peer, 'name'>[]): string {
  * Lists the UDP ports that a firewall must open for corosync: 5405-5412, the defaults of its eight links, and any other
  * `mcastport` in corosync.conf.
  */
-function portsOf(conf: string): string {
+function formatRingPorts(conf: string): string {
   const own = confSections(conf).flatMap(({ values }) => values.get('mcastport') ?? []);
   return joinNames([...new Set(['5405-5412', ...own.filter(port => Number(port) < 5405 || Number(port) > 5412)])]);
 }

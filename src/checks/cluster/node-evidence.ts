@@ -19,20 +19,20 @@ export async function otherFailedUnits(
 /** Returns a warning if the node has crashed at least twice in a row. */
 export function describeCrashes(
   crashes: number,
-  most: number | undefined,
-  lastBoot = seeLastBoot,
+  maxUncleanBoots: number | undefined,
+  lastBootCommand = seeLastBoot,
 ): Finding | undefined {
   if (crashes < 2) return undefined;
   const message = `this node has crashed, was fenced or lost power ${crashes} times in a row`;
   const limit =
-    most === undefined
+    maxUncleanBoots === undefined
       ? 'to end a fence loop, add `rejoin: { maxUncleanBoots: 2 }` to the prerequisites file'
-      : `muster holds it after more than ${most} (maxUncleanBoots)`;
+      : `muster holds it after more than ${maxUncleanBoots} (maxUncleanBoots)`;
   return {
     code: 'crashes-in-a-row',
     severity: 'warning',
     message,
-    remedy: `to find out why: ${lastBoot}; ${limit}`,
+    remedy: `to find out why: ${lastBootCommand}; ${limit}`,
   };
 }
 

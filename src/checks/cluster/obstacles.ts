@@ -26,11 +26,11 @@ export function unchecked(subject: string, error: unknown): Examined {
 }
 
 export async function examineDisk({ units }: Running, ports: Ports, signal: AbortSignal): Promise<Examined> {
-  const ask = async () => {
+  const query = async () => {
     const full = await fullDisk(units, ports.files);
-    return full.length > 0 || !units.includes(pacemaker) ? full : [await unsavedCib(ports, signal)];
+    return full.length > 0 || !units.includes(pacemaker) ? full : [await detectUnsavedCib(ports, signal)];
   };
-  const found = await within(ask(), 2 * timeout, ports.clock, signal);
+  const found = await within(query(), 2 * timeout, ports.clock, signal);
   if (found === timedOut) throw new Error(`no answer within ${formatDuration(2 * timeout)}`);
   return { ...nothing, obstacles: found.filter(obstacle => obstacle !== undefined) };
 }
@@ -59,22 +59,22 @@ export async function examineCluster(running: Running, ports: Ports, signal: Abo
     return view;
   };
 
-  const ofPeers = await missingPeers({ view, askView }, ports, signal).then(
+  const peerResult = await missingPeers({ view, askView }, ports, signal).then(
     (obstacles): Examined => ({ ...nothing, obstacles }),
     (error: unknown) => unchecked('the peers', error),
   );
-  if (ofPeers.obstacles.some(({ blocks }) => blocks)) return ofPeers;
+  if (peerResult.obstacles.some(({ blocks }) => blocks)) return peerResult;
   if (view === undefined) {
-    if (ofPeers.failures || !running.units.includes(pacemaker)) return ofPeers;
-    return { ...unchecked('the resources', 'no answer from crm_mon'), obstacles: ofPeers.obstacles };
+    if (peerResult.failures || !running.units.includes(pacemaker)) return peerResult;
+    return { ...unchecked('the resources', 'no answer from crm_mon'), obstacles: peerResult.obstacles };
   }
   // A `ready:` of the file replaces the check that learns the name of this node.
   const node = running.node ?? (await askNodeName(ports, signal, timeout).catch(logError));
-  const examined = await examineResources({ ...running, view, node }, ports, signal).catch((error: unknown) =>
+  const resourceResult = await examineResources({ ...running, view, node }, ports, signal).catch((error: unknown) =>
     unchecked('the resources', error),
   );
-  const failures = [ofPeers, examined].flatMap(part => part.failures ?? []);
-  return { ...examined, obstacles: [...ofPeers.obstacles, ...examined.obstacles], failures };
+  const failures = [peerResult, resourceResult].flatMap(part => part.failures ?? []);
+  return { ...resourceResult, obstacles: [...peerResult.obstacles, ...resourceResult.obstacles], failures };
 }
 
 /**
@@ -82,19 +82,19 @@ export async function examineCluster(running: Running, ports: Ports, signal: Abo
  * older version than the running cluster. muster requires both signs, because the log line remains after a repair, and
  * `cibadmin --bump` raises the version without saving.
  */
-async function unsavedCib({ commands, files }: Ports, signal: AbortSignal): Promise<Obstacle | undefined> {
-  const ask = async (program: string, ...args: string[]): Promise<string> => {
+async function detectUnsavedCib({ commands, files }: Ports, signal: AbortSignal): Promise<Obstacle | undefined> {
+  const query = async (program: string, ...args: string[]): Promise<string> => {
     const result = await commands.run([program, ...args], { timeout, signal });
     if (result.timedOut) throw new Error(`no answer from ${program}`);
     return result.stdout;
   };
   const errors = ['-b', '-t', 'pacemaker-based', '-p', 'err', ...(await fromOwnUsers(pacemaker, files))];
-  const log = await ask('journalctl', '--output=cat', '--lines=1000', ...errors);
+  const log = await query('journalctl', '--output=cat', '--lines=1000', ...errors);
   if (!/Disabling (?:CIB )?disk writes/.test(log)) return undefined;
 
-  const epochOf = (cib = '') => Number(/\sepoch="(\d+)"/.exec(cib)?.[1] ?? 0);
-  const live = epochOf(await ask('cibadmin', '--query', '--xpath', '/cib', '--no-children'));
-  if (epochOf(await files.read(cibPath, 4096)) >= live) return undefined;
+  const parseEpoch = (cib = '') => Number(/\sepoch="(\d+)"/.exec(cib)?.[1] ?? 0);
+  const live = parseEpoch(await query('cibadmin', '--query', '--xpath', '/cib', '--no-children'));
+  if (parseEpoch(await files.read(cibPath, 4096)) >= live) return undefined;
 
   const effect = 'changes of the configuration are not saved';
   const message = `pacemaker has not written ${cibPath} since a write failed, so this node loses later changes when it stops`;

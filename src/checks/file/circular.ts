@@ -23,21 +23,21 @@ export async function checkResourceCircles(node: NodeFacts): Promise<Finding[]> 
   const provided = clusterProvides(cib, drbd);
   const behind = behindTheGate(node.config);
 
-  const circlesIn = async (name: string, spec: ConditionSpec, needed: boolean): Promise<Finding[]> => {
+  const findCircularWaits = async (name: string, spec: ConditionSpec, needed: boolean): Promise<Finding[]> => {
     if (spec.kind === 'not') return [];
     const parts = partsOf(spec);
     const needsEach = needed && (spec.kind === 'all' || parts.length === 1);
-    if (parts.length > 0) return collect(parts, part => circlesIn(name, part, needsEach));
+    if (parts.length > 0) return collect(parts, part => findCircularWaits(name, part, needsEach));
 
     if (await waitsForLaterPcsd(spec, node)) {
       const what = 'the pcsd of this node, but muster starts pcsd only after this wait has ended';
-      return circle(name, needed, what, `or let systemd start pcsd at boot: systemctl enable ${pcsd}`);
+      return describeCircularWait(name, needed, what, `or let systemd start pcsd at boot: systemctl enable ${pcsd}`);
     }
 
     // A prerequisite can never be met if only a cluster resource provides its mount, address or unit on this node.
     // Connecting to a server that the cluster runs may work, because a peer may already run it.
     const here = provided.find(byResource => isProvidedHere(spec, byResource));
-    const provider = here ?? (await providerOfServer(spec, provided, node));
+    const provider = here ?? (await findServerProvider(spec, provided, node));
     if (!provider) return [];
     if (here && (await systemdStarts(spec, node))) return [];
     const { by } = provider;
@@ -47,38 +47,38 @@ export async function checkResourceCircles(node: NodeFacts): Promise<Finding[]> 
       ? `${describeSpec(spec)}, which only ${provides}. ${neverMet}`
       : `${describeSpec(spec)}, which ${provides}. If all nodes start at once, they wait for each other`;
     const advice = `or wait for what the resource itself needs, such as its device, link or server. If only services after pacemaker need ${name}, list it in requires: of these services`;
-    return circle(name, needed && here !== undefined, what, advice);
+    return describeCircularWait(name, needed && here !== undefined, what, advice);
   };
 
   const awaited = node.config.prerequisites.filter(({ name }) => !behind.has(name));
-  return collect(awaited, ({ name, spec, required }) => circlesIn(name, spec, required));
+  return collect(awaited, ({ name, spec, required }) => findCircularWaits(name, spec, required));
 }
 
 /**
  * Builds the finding for a prerequisite that only the running cluster can meet. It is an error if the cluster cannot
  * start without the prerequisite (`needed`), and otherwise a warning.
  */
-function circle(name: string, needed: boolean, what: string, advice: string): Finding[] {
+function describeCircularWait(name: string, needed: boolean, what: string, advice: string): Finding[] {
   const message = `prerequisite ${name} waits for ${what}`;
   const remedy = `remove ${name} from the file, ${advice}`;
   return [{ code: 'circular', prerequisite: name, severity: needed ? 'error' : 'warning', message, remedy }];
 }
 
 /** Finds the resource whose address the prerequisite connects to, even through a host name or the source of a mount. */
-async function providerOfServer(
+async function findServerProvider(
   spec: ConditionSpec,
   provided: readonly Provided[],
   node: NodeFacts,
 ): Promise<Provided | undefined> {
   if (provided.every(({ addresses }) => addresses.length === 0)) return undefined;
-  const behind = await collect(await hostsOf(spec, node), host => node.addressesOf(host));
+  const behind = await collect(await listContactedHosts(spec, node), host => node.addressesOf(host));
   return provided.find(({ addresses }) => addresses.some(address => behind.includes(address)));
 }
 
-async function hostsOf(spec: ConditionSpec, { files }: NodeFacts): Promise<string[]> {
+async function listContactedHosts(spec: ConditionSpec, { files }: NodeFacts): Promise<string[]> {
   const { kind, settings } = spec;
   if (kind === 'ping') return [settings.ping];
-  if (kind !== 'mount' && kind !== 'unit') return [serverOf(spec)?.host].filter(host => host !== undefined);
+  if (kind !== 'mount' && kind !== 'unit') return [parseServer(spec)?.host].filter(host => host !== undefined);
 
   const unit = kind === 'unit' ? settings.unit : mountUnitName(settings.mount);
   if (!unit?.endsWith('.mount')) return [];
@@ -104,7 +104,7 @@ async function systemdStarts({ kind, settings }: ConditionSpec, node: NodeFacts)
   return unit !== undefined && startersOf(await node.unit(unit)).length > 0;
 }
 
-function serverOf({ kind, settings }: ConditionSpec): { readonly host: string; readonly port: number } | undefined {
+function parseServer({ kind, settings }: ConditionSpec): { readonly host: string; readonly port: number } | undefined {
   if (kind === 'tcp') return settings.tcp;
   const url = kind === 'http' && URL.parse(settings.http);
   return url ? { host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(url.port) } : undefined;
@@ -136,7 +136,7 @@ async function waitsForLaterPcsd(spec: ConditionSpec, node: NodeFacts): Promise<
 async function isOwnPcsd(spec: ConditionSpec, { files }: NodeFacts): Promise<boolean> {
   if (spec.kind === 'unix') return /^(\/var)?\/run\/pcsd\.socket$/.test(spec.settings.unix);
 
-  const server = serverOf(spec);
+  const server = parseServer(spec);
   if (!server) return false;
   const { values } = await daemonSettings('pcsd', files).catch(logErrorAndUse(noSettings));
   if (server.port !== Number(values.get('PCSD_PORT') ?? 2224)) return false;
@@ -170,11 +170,11 @@ export async function checkStartedWithDaemons(node: NodeFacts): Promise<Finding[
     const isHeldBack =
       [...sbds, qdevice].includes(unit) || [gateUnit, ...daemons].some(earlier => facts.after.includes(earlier));
     if (!isHeldBack && started) return [];
-    if (!isHeldBack && (await hasJobAtBoot(starters, node))) return [onlyAtBoot(name, unit, starters)];
+    if (!isHeldBack && (await hasJobAtBoot(starters, node))) return [describeStartOnlyAtBoot(name, unit, starters)];
 
     const what = `${unit}, which starts only together with ${starters.join(' and ')}. ${neverMet}`;
     const advice = `because systemd starts ${unit} when muster starts ${starters[0]}`;
-    return circle(name, required && !alternative, what, advice);
+    return describeCircularWait(name, required && !alternative, what, advice);
   });
 }
 
@@ -184,7 +184,7 @@ async function hasJobAtBoot(units: readonly string[], node: NodeFacts): Promise<
   return all.some(({ name, unitFileState }) => clusterDaemons.includes(name) || unitFileState === 'enabled');
 }
 
-function onlyAtBoot(name: string, unit: string, starters: readonly string[]): Finding {
+function describeStartOnlyAtBoot(name: string, unit: string, starters: readonly string[]): Finding {
   const message = `prerequisite ${name} waits for ${unit}, which only ${starters.join(' and ')} would start. A boot starts it in time, but a later muster up does not`;
   return { code: 'circular', severity: 'warning', message, remedy: `add \`start: true\` to ${name}` };
 }

@@ -50,7 +50,7 @@ export function checkSleeps(node: NodeFacts): Promise<Finding[]> {
     );
     return sleeps.map(argv => {
       const message = `${unit} sleeps before it starts (ExecStartPre=${argv.join(' ')}). This delays every start, and a node that waits between corosync and pacemaker may be fenced`;
-      const remedy = `${inItsPlace(unit, argv, node)}; then remove the line${dropInPaths.length === 0 ? '' : ` from ${dropInPaths.join(' or ')}`}`;
+      const remedy = `${adviseSleepReplacement(unit, argv, node)}; then remove the line${dropInPaths.length === 0 ? '' : ` from ${dropInPaths.join(' or ')}`}`;
       return { code: 'sleep-drop-in', severity: 'warning', message, remedy };
     });
   });
@@ -60,10 +60,10 @@ export function checkSleeps(node: NodeFacts): Promise<Finding[]> {
  * Advises replacing an ExecStartPre= sleep with a prerequisite or with `rejoin: { pause }`. Cloud guides add such a
  * sleep, because a fenced virtual machine may reboot before its fencing is confirmed.
  */
-function inItsPlace(unit: string, argv: readonly string[], { config }: NodeFacts): string {
+function adviseSleepReplacement(unit: string, argv: readonly string[], { config }: NodeFacts): string {
   const prerequisite = 'add a prerequisite for what it waited for';
   if (![corosync, pacemaker].includes(unit) || config.rejoin.pause > 0) return `${prerequisite}, if there is none`;
-  const pause = writeDuration(lengthOfSleep(argv) ?? usualSleep);
+  const pause = writeDuration(parseSleepDuration(argv) ?? usualSleep);
   return `if it keeps a fenced node from returning too soon, set \`rejoin: { pause: ${pause} }\`; otherwise ${prerequisite}`;
 }
 
@@ -71,7 +71,7 @@ function inItsPlace(unit: string, argv: readonly string[], { config }: NodeFacts
 const usualSleep: Milliseconds = 60_000;
 
 /** sleep(1) adds up its arguments. Each is a number of seconds, or has the suffix `s`, `m`, `h` or `d`. */
-function lengthOfSleep(argv: readonly string[]): Milliseconds | undefined {
+function parseSleepDuration(argv: readonly string[]): Milliseconds | undefined {
   const times = /sleep((?:\s+[\d.]+[smhd]?(?!>))+)/.exec(argv.join(' '))?.[1]?.trim().split(/\s+/);
   const length = times?.reduce((sum, time) => sum + (parseDuration(time) ?? 0), 0);
   return length === 0 ? undefined : length;
@@ -89,21 +89,21 @@ export function isSleep([program = '', ...words]: readonly string[]): boolean {
  * delays those listed after it.
  */
 export function checkRequires({ config, services }: NodeFacts): Finding[] {
-  const behind = servicesBehindTheCluster(config);
-  const notAtTheGate = behindTheGate(config);
-  return config.services.flatMap((service, place): Finding[] => {
+  const afterCluster = servicesBehindTheCluster(config);
+  const awaitedLater = behindTheGate(config);
+  return config.services.flatMap((service, index): Finding[] => {
     const { unit, requires } = service;
-    if (requires.length === 0 || place <= services.indexOf(corosync)) return [];
+    if (requires.length === 0 || index <= services.indexOf(corosync)) return [];
 
     const names = shortList(requires);
-    if (!behind.includes(service)) {
+    if (!afterCluster.includes(service)) {
       const message = `${unit} requires ${names}, but muster does not wait between corosync and pacemaker, because this node could be fenced there. It waits for ${names} before corosync`;
       const remedy = `move ${names} to requires: of corosync, or remove it there. muster waits before corosync for every prerequisite that no service requires`;
       return services.includes(corosync) ? [{ code: 'requires', severity: 'warning', message, remedy }] : [];
     }
 
-    const rest = shortList(services.slice(place + 1));
-    const late = shortList(requires.filter(name => notAtTheGate.has(name)));
+    const rest = shortList(services.slice(index + 1));
+    const late = shortList(requires.filter(name => awaitedLater.has(name)));
     const message = `${unit} requires ${names}, so it waits while the cluster is already up${rest && `, and ${rest} after it`}${late && `. corosync does not wait for ${late}`}`;
     const forLate = late && `if the cluster needs ${late}, also add it to requires: of corosync`;
     const forRest = rest && `if ${rest} should not wait, list ${unit} last in services:`;
@@ -117,9 +117,9 @@ export function checkRequires({ config, services }: NodeFacts): Finding[] {
  * deadline.
  */
 export function checkOptional({ config }: NodeFacts): Finding[] {
-  const behind = behindTheGate(config);
-  const patient = config.prerequisites.filter(({ required, timeout }) => !required && timeout === undefined);
-  const names = patient.map(({ name }) => name).filter(name => !behind.has(name));
+  const afterCluster = behindTheGate(config);
+  const withoutTimeout = config.prerequisites.filter(({ required, timeout }) => !required && timeout === undefined);
+  const names = withoutTimeout.map(({ name }) => name).filter(name => !afterCluster.has(name));
   if (names.length === 0) return [];
   const [s, have, subject, object] = names.length === 1 ? ['', 'has', 'it', 'it'] : ['s', 'have', 'one', 'each'];
   const message = `the optional prerequisite${s} ${joinNames(names, mostNamed)} ${have} no timeout. If ${subject} is not met, the cluster starts only at the deadline, after ${formatDuration(config.deadline)}`;
@@ -130,9 +130,9 @@ export function checkOptional({ config }: NodeFacts): Finding[] {
 
 /** Reports a `timeout` on a required prerequisite, because people write it for "then start without it". */
 export function checkRequiredTimeouts({ config }: NodeFacts): Finding[] {
-  const behind = behindTheGate(config);
+  const afterCluster = behindTheGate(config);
   const timed = config.prerequisites.filter(({ required, timeout }) => required && timeout !== undefined);
-  const names = timed.map(({ name }) => name).filter(name => !behind.has(name));
+  const names = timed.map(({ name }) => name).filter(name => !afterCluster.has(name));
   if (names.length === 0) return [];
   const [are, pronoun] = names.length === 1 ? ['is', 'it'] : ['are', 'them'];
   const message = `${joinNames(names, mostNamed)} ${are} required, so a boot waits for ${pronoun} without a limit. The timeout ends only one attempt, or a run by hand`;
@@ -142,9 +142,9 @@ export function checkRequiredTimeouts({ config }: NodeFacts): Finding[] {
 
 /** Checks whether systemd could kill muster while it still waits, or a starting daemon before its `startTimeout`. */
 export async function checkTimeouts(node: NodeFacts): Promise<Finding[]> {
-  const own = await ownTimeout(node);
+  const own = await checkMusterTimeout(node);
 
-  const ofDaemons: Finding[] = await collect(node.config.services, async ({ unit, startTimeout }) => {
+  const daemonFindings: Finding[] = await collect(node.config.services, async ({ unit, startTimeout }) => {
     if (startTimeout === undefined) return [];
     const service = await node.settings(unit);
     // systemd counts a Type=simple service as started at once, so TimeoutStartSec= limits only its ExecStartPre= and
@@ -155,10 +155,10 @@ export async function checkTimeouts(node: NodeFacts): Promise<Finding[]> {
     const remedy = `set TimeoutStartSec=${inMinutes(startTimeout)} under [Service]: systemctl edit ${shellQuote(unit)}; or remove startTimeout: from the file to use the limit of the unit`;
     return [{ code: 'timeouts', severity: 'warning', message, remedy }];
   });
-  return [...own, ...ofDaemons];
+  return [...own, ...daemonFindings];
 }
 
-async function ownTimeout(node: NodeFacts): Promise<Finding[]> {
+async function checkMusterTimeout(node: NodeFacts): Promise<Finding[]> {
   const { loadState } = await node.unit('muster.service');
   const service = loadState === 'loaded' ? await node.settings('muster.service') : undefined;
   if (!service) return [];

@@ -15,7 +15,7 @@ import { collect, type NodeFacts } from '../node-facts.ts';
 import { habitInCommand, habitInName, type Habit } from './shell-habits.ts';
 
 interface Mistake {
-  readonly habit: Pick<Habit, 'what'>;
+  readonly syntax: Pick<Habit, 'what'>;
   readonly field: string;
   /** The value as a message may show it. It is undefined if the value may hold a secret. */
   readonly shown: string | undefined;
@@ -35,63 +35,66 @@ export function checkLiteralText({ config, files }: NodeFacts): Promise<Finding[
     ),
   ];
   return collect(owners, ({ subject, name, spec }) =>
-    collect(leavesOf(spec).flatMap(mistakesIn), async ({ habit, field, shown, path, remedy }): Promise<Finding[]> => {
-      if (path?.startsWith('/') && (await files.type(path).catch(logError))) return [];
-      const value = shown === undefined ? '' : ` (${quote(shown)})`;
-      const message = `${subject} has ${habit.what} in ${field}:${value}, but muster takes it literally`;
-      return [{ code: 'taken-literally', severity: 'warning', message, remedy, ...(name && { prerequisite: name }) }];
-    }),
+    collect(
+      leavesOf(spec).flatMap(findMistakes),
+      async ({ syntax, field, shown, path, remedy }): Promise<Finding[]> => {
+        if (path?.startsWith('/') && (await files.type(path).catch(logError))) return [];
+        const value = shown === undefined ? '' : ` (${quote(shown)})`;
+        const message = `${subject} has ${syntax.what} in ${field}:${value}, but muster takes it literally`;
+        return [{ code: 'taken-literally', severity: 'warning', message, remedy, ...(name && { prerequisite: name }) }];
+      },
+    ),
   );
 }
 
-function mistakesIn(spec: ConditionSpec): Mistake[] {
-  if (spec.kind === 'unit') return inUnit(spec.settings.unit);
+function findMistakes(spec: ConditionSpec): Mistake[] {
+  if (spec.kind === 'unit') return checkUnitName(spec.settings.unit);
 
   const settings: Readonly<Record<string, unknown>> = { ...spec.settings };
   const real = realOf(settings);
   return Object.entries(real).flatMap(([field, value]) => {
     const isPrivate = settings[field] !== value;
-    if (field === 'command') return inCommand(value as readonly string[], isPrivate);
+    if (field === 'command') return checkCommand(value as readonly string[], isPrivate);
     const texts = field === 'headers' ? Object.values(value ?? {}) : [value].flat();
-    return texts.flatMap(text => (typeof text === 'string' ? inField(field, text, isPrivate) : [])).slice(0, 1);
+    return texts.flatMap(text => (typeof text === 'string' ? checkField(field, text, isPrivate) : [])).slice(0, 1);
   });
 }
 
-function inField(field: string, text: string, isPrivate: boolean): Mistake[] {
-  const habit = habitInName(field, text);
-  if (!habit) return [];
+function checkField(field: string, text: string, isPrivate: boolean): Mistake[] {
+  const syntax = habitInName(field, text);
+  if (!syntax) return [];
   // The secrets of a URL may be anywhere in it.
   const isSecret =
     isPrivate || field === 'headers' || redact(text) !== text || (field === 'http' && text.includes('@'));
-  const remedy = habit.what === 'several paths' ? 'write one prerequisite for each' : writeValue;
-  return [{ habit, field, shown: isSecret ? undefined : habit.word, path: text, remedy }];
+  const remedy = syntax.what === 'several paths' ? 'write one prerequisite for each' : writeValue;
+  return [{ syntax, field, shown: isSecret ? undefined : syntax.word, path: text, remedy }];
 }
 
-function inCommand(words: readonly string[], isPrivate: boolean): Mistake[] {
-  const habit = habitInCommand(words);
-  if (!habit) return [];
+function checkCommand(words: readonly string[], isPrivate: boolean): Mistake[] {
+  const syntax = habitInCommand(words);
+  if (!syntax) return [];
 
   // A command line in one item has its secrets inside that item, where only the search in text finds them.
   const line = oneLineOf([...words]);
   const isSecret = isPrivate || redactFileText(line) !== line || String(redactWords(words)) !== String(words);
-  const mistake = { habit, field: 'command', shown: isSecret ? undefined : habit.word, path: habit.word };
-  if (!habit.meant)
+  const mistake = { syntax, field: 'command', shown: isSecret ? undefined : syntax.word, path: syntax.word };
+  if (!syntax.meant)
     return [{ ...mistake, remedy: `${writeValue}. Of the variables, a command gets only PATH, HOME and LANG` }];
 
   const general = 'give each argument an item of its own, or let a shell run the line: `command: [sh, -c, "…"]`';
-  return [{ ...mistake, remedy: isSecret ? general : `write \`command: ${oneLineOf([...habit.meant])}\`` }];
+  return [{ ...mistake, remedy: isSecret ? general : `write \`command: ${oneLineOf([...syntax.meant])}\`` }];
 }
 
 /** An address is a valid name for a unit, so a list of units accepts it. */
-function inUnit(unit: string): Mistake[] {
+function checkUnitName(unit: string): Mistake[] {
   const text = unit.replace(/\.service$/, '');
-  const meant = meantByUnit(text);
+  const meant = suggestEntryForAddress(text);
   if (meant === undefined) return [];
   const remedy = `muster waits for ${unit}; to wait for the address, write \`${meant}\``;
-  return [{ habit: { what: 'an address' }, field: 'unit', shown: text, remedy }];
+  return [{ syntax: { what: 'an address' }, field: 'unit', shown: text, remedy }];
 }
 
-function meantByUnit(text: string): string | undefined {
+function suggestEntryForAddress(text: string): string | undefined {
   const [, kind = '', rest = ''] = /^(\w+):(.+)$/.exec(text) ?? [];
   if (Object.hasOwn(kinds, kind) && !/^\d+$/.test(rest)) return oneLineOf({ [kind]: rest });
   if (text.includes(':') && readHostAndPort(text)) return oneLineOf({ tcp: text });

@@ -15,8 +15,8 @@ import type { NodeFacts } from '../node-facts.ts';
  */
 const leftover =
   /^[.#]|~$|^readme|\.(bak|old|orig|save|swp|tmp|off|disabled|example|sample|md|txt|rpm\w+|(dpkg|ucf)-\w+)$|\.ya?ml[._-]/i;
-const likeTheFile = /^(muster|config)(\.(ya?ml|conf|cfg))?$/i;
-const likeTheFolder = /^(conf|muster\.(ya?ml|conf))\.d$/i;
+const similarFileName = /^(muster|config)(\.(ya?ml|conf|cfg))?$/i;
+const similarFolderName = /^(conf|muster\.(ya?ml|conf))\.d$/i;
 
 interface Misplaced {
   readonly path: string;
@@ -30,7 +30,7 @@ interface Misplaced {
 export async function checkMisplacedFiles({ config, saved }: NodeFacts): Promise<Finding[]> {
   // With `--config FILE`, muster reads only that file, so stray files in /etc/muster do not matter.
   if (config.sources[0] !== defaultFile) return [];
-  return (await misplacedFiles(saved)).slice(0, mostNamed).map(({ path, shouldBe }) => ({
+  return (await findMisplacedFiles(saved)).slice(0, mostNamed).map(({ path, shouldBe }) => ({
     code: 'file-ignored',
     severity: 'warning',
     message: `muster does not read ${printable(path)}, so it waits for nothing that is in there`,
@@ -38,20 +38,20 @@ export async function checkMisplacedFiles({ config, saved }: NodeFacts): Promise
   }));
 }
 
-async function misplacedFiles(files: Pick<Files, 'list'>): Promise<Misplaced[]> {
+async function findMisplacedFiles(files: Pick<Files, 'list'>): Promise<Misplaced[]> {
   const namesIn = async (folder: string) => ((await files.list(folder).catch(logError)) ?? []).toSorted();
   const top = dirname(defaultFile);
-  const [beside, dropIns] = await Promise.all([namesIn(top), namesIn(dropInFolder)]);
-  const otherFolders = beside.filter(name => likeTheFolder.test(name)).map(name => `${top}/${name}`);
+  const [beside, fragments] = await Promise.all([namesIn(top), namesIn(dropInFolder)]);
+  const otherFolders = beside.filter(name => similarFolderName.test(name)).map(name => `${top}/${name}`);
   const inOthers = await Promise.all(
     otherFolders.map(async folder => (await namesIn(folder)).map(name => ({ folder, name }))),
   );
 
   const found = [
     ...beside
-      .filter(name => likeTheFile.test(name) && `${top}/${name}` !== defaultFile)
+      .filter(name => similarFileName.test(name) && `${top}/${name}` !== defaultFile)
       .map(name => ({ folder: top, name })),
-    ...dropIns.filter(name => !isDropIn(name)).map(name => ({ folder: dropInFolder, name })),
+    ...fragments.filter(name => !isDropIn(name)).map(name => ({ folder: dropInFolder, name })),
     ...inOthers.flat(),
   ];
   return found

@@ -43,7 +43,7 @@ export async function checkUnexpandedWildcards(
   { config, files }: NodeFacts,
   severity: 'error' | 'warning',
 ): Promise<Finding[]> {
-  const starsIn = (spec: ConditionSpec, subject: string, name?: string): Promise<Finding[]> =>
+  const findWildcards = (spec: ConditionSpec, subject: string, name?: string): Promise<Finding[]> =>
     collect(leavesOf(spec), async leaf => {
       const value = namesIn(leaf).find(text => text.includes('*'));
       if (value === undefined) return [];
@@ -54,9 +54,13 @@ export async function checkUnexpandedWildcards(
       return [{ code: 'not-a-pattern', severity, message, remedy, ...(name && { prerequisite: name }) }];
     });
 
-  const own = config.prerequisites.map(({ name, spec }) => starsIn(spec, `prerequisite ${name}`, name));
-  const ofServices = config.services.flatMap(({ unit, ready }) => (ready ? starsIn(ready, `ready: of ${unit}`) : []));
-  return (await Promise.all([...own, ...ofServices])).flat();
+  const prerequisiteFindings = config.prerequisites.map(({ name, spec }) =>
+    findWildcards(spec, `prerequisite ${name}`, name),
+  );
+  const serviceFindings = config.services.flatMap(({ unit, ready }) =>
+    ready ? findWildcards(ready, `ready: of ${unit}`) : [],
+  );
+  return (await Promise.all([...prerequisiteFindings, ...serviceFindings])).flat();
 }
 
 /**

@@ -14,29 +14,29 @@ export async function checkNeededByDaemons(node: NodeFacts): Promise<Finding[]> 
   const needed = new Set(
     daemons.flatMap(({ requires, requisite, bindsTo }) => [...requires, ...requisite, ...bindsTo]),
   );
-  const ofSbd = sbds.some(unit => needed.has(unit)) ? await onlyDiskOfSbd(node) : [];
-  return [...(await requiredUnits(needed, node)), ...ofSbd];
+  const sbdFindings = sbds.some(unit => needed.has(unit)) ? await checkSingleSbdDisk(node) : [];
+  return [...(await checkRequiredUnits(needed, node)), ...sbdFindings];
 }
 
-function requiredUnits(needed: ReadonlySet<string>, node: NodeFacts): Promise<Finding[]> {
+function checkRequiredUnits(needed: ReadonlySet<string>, node: NodeFacts): Promise<Finding[]> {
   const awaited = prerequisiteUnits(node.config).filter(
     entry => needed.has(entry.unit) && entry.prerequisite.required && !entry.alternative,
   );
   return collect(awaited, async ({ unit, prerequisite }) =>
-    isUp(await node.unit(unit)) ? [] : [neededBy(prerequisite.name, `a cluster daemon requires ${unit}`)],
+    isUp(await node.unit(unit)) ? [] : [describeUnskippable(prerequisite.name, `a cluster daemon requires ${unit}`)],
   );
 }
 
 /** Files from before the kind `sbd` name that disk as a `device` or `path`. */
-async function onlyDiskOfSbd({ config, files }: NodeFacts): Promise<Finding[]> {
+async function checkSingleSbdDisk({ config, files }: NodeFacts): Promise<Finding[]> {
   const [disk, ...others] = sbdDisksOf((await daemonSettings('sbd', files)).values);
   if (disk === undefined || others.length > 0 || (await files.type(disk)) !== undefined) return [];
   return config.prerequisites
     .filter(({ spec }) => leavesOf(spec).some(({ settings }) => Object.values(settings).includes(disk)))
-    .map(({ name }) => neededBy(name, `sbd needs ${disk}`));
+    .map(({ name }) => describeUnskippable(name, `sbd needs ${disk}`));
 }
 
-function neededBy(prerequisite: string, reason: string): Finding {
+function describeUnskippable(prerequisite: string, reason: string): Finding {
   const message = `${reason}, so the cluster cannot start without ${prerequisite}, even if you skip it`;
   return {
     code: 'needed-by-daemon',

@@ -28,7 +28,7 @@ const specifier = /%[HhiIlmnNpuU](?![A-Za-z\d])/;
 /** Looks at a path, a name, a URL, a header or a regular expression. */
 export function habitInName(field: string, text: string): Habit | undefined {
   if (field === 'contains') return /(?<!\\)\$[A-Za-z_]/.test(text) ? { what: 'a variable', word: text } : undefined;
-  if (field === 'http') return habitInUrl(text);
+  if (field === 'http') return findSyntaxInUrl(text);
 
   const isHeader = field === 'headers';
   if ((isHeader ? shellVariable : variable).test(text)) return { what: 'a variable', word: text };
@@ -38,7 +38,7 @@ export function habitInName(field: string, text: string): Habit | undefined {
 }
 
 /** muster has encoded the URL by now. So only those encoded signs count that hardly anybody types. */
-function habitInUrl(url: string): Habit | undefined {
+function findSyntaxInUrl(url: string): Habit | undefined {
   const word = url.replaceAll('%7B', '{').replaceAll('%7D', '}').replaceAll('%20', ' ');
   if (shellVariable.test(word) || /\$\{\w+\}/.test(word) || new URL(url).host.includes('$'))
     return { what: 'a variable', word };
@@ -46,60 +46,69 @@ function habitInUrl(url: string): Habit | undefined {
   return isPlaceholder ? { what: 'a placeholder', word } : undefined;
 }
 
-const nameOf = (word: string): string => word.slice(word.lastIndexOf('/') + 1);
+const stripFolder = (word: string): string => word.slice(word.lastIndexOf('/') + 1);
 const shells = /^((ba|da|k|z|a)?sh|su|runuser|flock)$/;
 /** These programs have a language or a format of their own, in which `$`, `%` and `<` mean something. */
 const withLanguage =
   /^([gm]?awk|sed|[efz]?grep|pgrep|perl|python[\d.]*|ruby|node|[jy]q|psql|mysql|mariadb|sqlite3|expr|tr|printf|date|stat|find|xmllint|cibadmin|dpkg(-query)?|rpm|git|envsubst|systemd-(run|escape))$/;
 const operator = /^(\|\|?|\|&|&&?|;|[12&]?>>?|<|[12]?>&[12]|[12&]?>>? ?\/\S+|< ?\/[^\s>]+)$/;
 
-export function habitInCommand(words: readonly string[]): Habit | undefined {
-  const [program = ''] = words;
+export function habitInCommand(argv: readonly string[]): Habit | undefined {
+  const [program = ''] = argv;
   if (/^CMD(-SHELL)?$/.test(program))
-    return { what: 'a word of Compose', word: program, meant: withoutComposeWord(words) };
-  return wholeLine(words) ?? splitScript(words) ?? pipeIn(words) ?? unfilled(words);
+    return { what: 'a word of Compose', word: program, meant: withoutComposeWord(argv) };
+  return findUnsplitLine(argv) ?? findSplitScript(argv) ?? findOperator(argv) ?? findUnexpandedArgument(argv);
 }
 
-function wholeLine(words: readonly string[]): Habit | undefined {
-  const [program = '', second = ''] = words;
+function findUnsplitLine(argv: readonly string[]): Habit | undefined {
+  const [program = '', second = ''] = argv;
   const what = 'a whole command line in one item';
   if (/\s|^\w+=/.test(program))
-    return { what, word: program, meant: wordsOfLine([program, ...words.slice(1).map(forShell)].join(' ')) };
+    return {
+      what,
+      word: program,
+      meant: wordsOfLine([program, ...argv.slice(1).map(quoteKeepingVariables)].join(' ')),
+    };
 
-  const takesNoText = /^(systemctl|test|mountpoint|ping|ip|nc|pcs|drbdadm|getent)$/.test(nameOf(program));
+  const takesNoText = /^(systemctl|test|mountpoint|ping|ip|nc|pcs|drbdadm|getent)$/.test(stripFolder(program));
   const isLine = /^--?[\w-]+ \S/.test(second) || (takesNoText && /^[\w-]+ \S/.test(second));
-  if (words.length !== 2 || !isLine) return undefined;
+  if (argv.length !== 2 || !isLine) return undefined;
   return { what, word: second, meant: wordsOfLine(`${shellQuote(program)} ${second}`) };
 }
 
 /** `[sh, -c, test, -e, /a]` runs `test` without arguments. */
-function splitScript([program = '', option = '', script = '', ...rest]: readonly string[]): Habit | undefined {
-  if (!/^(ba|da|k|z|a)?sh$/.test(nameOf(program)) || option !== '-c' || !/^[\w./-]+$/.test(script) || rest.length === 0)
+function findSplitScript([program = '', option = '', script = '', ...rest]: readonly string[]): Habit | undefined {
+  if (
+    !/^(ba|da|k|z|a)?sh$/.test(stripFolder(program)) ||
+    option !== '-c' ||
+    !/^[\w./-]+$/.test(script) ||
+    rest.length === 0
+  )
     return undefined;
-  return { what: 'a script in several items', word: script, meant: [program, option, lineOf([script, ...rest])] };
+  return { what: 'a script in several items', word: script, meant: [program, option, joinForShell([script, ...rest])] };
 }
 
 /** ssh joins its arguments and gives them to a shell on the other host. */
-function ownWords(words: readonly string[]): readonly string[] {
-  const remote = words.findIndex(word => nameOf(word) === 'ssh');
-  return remote === -1 ? words : words.slice(0, remote);
+function dropRemoteArguments(argv: readonly string[]): readonly string[] {
+  const remote = argv.findIndex(word => stripFolder(word) === 'ssh');
+  return remote === -1 ? argv : argv.slice(0, remote);
 }
 
-function pipeIn(words: readonly string[]): Habit | undefined {
-  const at = ownWords(words).findIndex((_, index) => isOperator(words, index));
+function findOperator(argv: readonly string[]): Habit | undefined {
+  const at = dropRemoteArguments(argv).findIndex((_, index) => isOperator(argv, index));
   if (at === -1) return undefined;
-  const line = words.map((word, index) => (isOperator(words, index) ? word : forShell(word))).join(' ');
-  return { what: 'a pipe or redirection', word: words[at] ?? '', meant: ['sh', '-c', line] };
+  const line = argv.map((word, index) => (isOperator(argv, index) ? word : quoteKeepingVariables(word))).join(' ');
+  return { what: 'a pipe or redirection', word: argv[at] ?? '', meant: ['sh', '-c', line] };
 }
 
-function isOperator(words: readonly string[], index: number): boolean {
-  const word = words[index] ?? '';
+function isOperator(argv: readonly string[], index: number): boolean {
+  const word = argv[index] ?? '';
   if (!operator.test(word)) return false;
 
-  const before = words.slice(0, index).map(nameOf);
+  const before = argv.slice(0, index).map(stripFolder);
   const follows = (pattern: RegExp) => before.some(argument => pattern.test(argument));
   if (follows(/^(expr|tr)$/) || (word === ';' && follows(/^find$/))) return false;
-  if (/^[<>]$/.test(word) && follows(/^(test|\[|dpkg)$/)) return words[index + 1] === '/dev/null';
+  if (/^[<>]$/.test(word) && follows(/^(test|\[|dpkg)$/)) return argv[index + 1] === '/dev/null';
   // The sign may be a separator, as in `cut -d "|"`, or the pattern of grep.
   const last = before.at(-1) ?? '';
   if (follows(/^([gm]?awk|cut|sort|psql|column|paste|join)$/) && /^(-[Fdts]|--delimiter|--\w*-?separator)$/.test(last))
@@ -108,26 +117,29 @@ function isOperator(words: readonly string[], index: number): boolean {
 }
 
 /** Finds a variable or a placeholder in an argument that no shell reads. */
-function unfilled(words: readonly string[]): Habit | undefined {
-  const own = ownWords(words);
-  const shell = own.findIndex(word => shells.test(nameOf(word)));
+function findUnexpandedArgument(argv: readonly string[]): Habit | undefined {
+  const own = dropRemoteArguments(argv);
+  const shell = own.findIndex(word => shells.test(stripFolder(word)));
   const script =
     shell === -1 ? -1 : own.findIndex((word, index) => index > shell && /^(-[a-z]*c|--command)$/.test(word));
-  const speaker = own.findIndex(word => withLanguage.test(nameOf(word)));
+  const interpreter = own.findIndex(word => withLanguage.test(stripFolder(word)));
 
   for (const [index, word] of own.entries()) {
     const isScript = script !== -1 && index === script + 1;
     const isFormat =
       /^--?\w*(format|fmt|printf|template)/.test(own[index - 1] ?? '') || /^--?\w*(format|fmt)=/.test(word);
-    const what = unfilledIn(word, { isScript, isForeign: isFormat || (speaker !== -1 && index > speaker) });
+    const what = classifyArgument(word, {
+      isScript,
+      isForeign: isFormat || (interpreter !== -1 && index > interpreter),
+    });
     if (what === undefined) continue;
-    const needsOnlyShell = what === 'a variable' && words.every(argument => !/\$\{?(?!HOME\b|PATH\b)\w/.test(argument));
-    return { what, word, meant: needsOnlyShell ? ['sh', '-c', lineOf(words)] : undefined };
+    const needsOnlyShell = what === 'a variable' && argv.every(argument => !/\$\{?(?!HOME\b|PATH\b)\w/.test(argument));
+    return { what, word, meant: needsOnlyShell ? ['sh', '-c', joinForShell(argv)] : undefined };
   }
   return undefined;
 }
 
-function unfilledIn(
+function classifyArgument(
   word: string,
   { isScript, isForeign }: { isScript: boolean; isForeign: boolean },
 ): Habit['what'] | undefined {
@@ -145,11 +157,11 @@ function unfilledIn(
   return standsAlone(angles) || standsAlone(specifier) ? 'a placeholder' : undefined;
 }
 
-const lineOf = (words: readonly string[]): string =>
-  words.map(word => (operator.test(word) ? word : forShell(word))).join(' ');
+const joinForShell = (argv: readonly string[]): string =>
+  argv.map(word => (operator.test(word) ? word : quoteKeepingVariables(word))).join(' ');
 
 /** Quotes a word so that a shell still fills in its variables. */
-function forShell(word: string): string {
+function quoteKeepingVariables(word: string): string {
   if (word === '~' || word.startsWith('~/')) return `"$HOME${word.slice(1)}"`;
   const isFilledIn = (shellVariable.test(word) || word.includes('$(')) && !/["\\]/.test(word);
   return isFilledIn ? `"${word}"` : shellQuote(word);

@@ -53,17 +53,17 @@ export async function checkStopOrder(node: NodeFacts): Promise<Finding[]> {
 /** Finds units of `stopAfterPacemaker` for which the setting has no effect. */
 export async function checkStopAfterPacemaker(node: NodeFacts): Promise<Finding[]> {
   const units = node.config.stopAfterPacemaker;
-  const [ways, ...facts] = await Promise.all([afterTheCluster(units, node), ...units.map(node.unit)]);
+  const [chains, ...facts] = await Promise.all([findUnitsAfterCluster(units, node), ...units.map(node.unit)]);
   const role = 'which is in stopAfterPacemaker';
 
   return facts.flatMap((unit): Finding[] => {
     const load = canRun(unit) ? [] : notLoaded(unit, role, false);
-    const way = ways.get(unit.name);
-    if (load.length > 0 || way === undefined) return load;
+    const chain = chains.get(unit.name);
+    if (load.length > 0 || chain === undefined) return load;
 
     const [fact, remedy] =
-      way.length > 1
-        ? [`starts only after ${way[0] ?? ''}`, `${removeOrder(way)}; then: muster plan --fix`]
+      chain.length > 1
+        ? [`starts only after ${chain[0] ?? ''}`, `${removeOrder(chain)}; then: muster plan --fix`]
         : ['is a service or a resource of the cluster', 'remove it from stopAfterPacemaker'];
     const message = `${unit.name}, ${role}, ${fact}, so systemd cannot stop it after pacemaker`;
     return [{ code: 'stop-order', severity: 'warning', message, remedy }];
@@ -76,7 +76,7 @@ export async function checkStopAfterPacemaker(node: NodeFacts): Promise<Finding[
  */
 export async function unitsToStopLater(node: NodeFacts): Promise<string[]> {
   const units = unitsUnderTheCluster(node.config);
-  const later = await afterTheCluster(units, node);
+  const later = await findUnitsAfterCluster(units, node);
   return units.filter(unit => !later.has(unit));
 }
 
@@ -85,7 +85,7 @@ export async function unitsToStopLater(node: NodeFacts): Promise<string[]> {
  * after the cluster. At shutdown, such a unit and pacemaker would wait for each other.
  */
 export async function checkWrittenOrder(node: NodeFacts): Promise<Finding[]> {
-  const wrong = await afterTheCluster(await writtenStopOrder(node.files), node);
+  const wrong = await findUnitsAfterCluster(await writtenStopOrder(node.files), node);
   return [...wrong.keys()].map(unit => ({
     code: 'stop-order',
     severity: 'warning',
@@ -98,7 +98,7 @@ export async function checkWrittenOrder(node: NodeFacts): Promise<Finding[]> {
  * Returns those `units` that start with the cluster or after it, and so cannot be ordered to stop after pacemaker. If a
  * resource were ordered that way, its stop and pacemaker's would wait for each other, and the node would be fenced.
  */
-async function afterTheCluster(units: readonly string[], node: NodeFacts): Promise<Ways> {
+async function findUnitsAfterCluster(units: readonly string[], node: NodeFacts): Promise<Ways> {
   const resources = units.length === 0 ? [] : (await startedLater(node)).filter(isUnitName);
   const withNfs = resources.includes('nfs-server.service') ? nfsHelpers : [];
   return waysFrom([bootUnit, 'multi-user.target', ...node.services, ...resources, ...withNfs], units, node);

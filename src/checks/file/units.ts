@@ -37,7 +37,7 @@ export async function checkUnits(node: NodeFacts): Promise<Finding[]> {
     // Do not warn that nothing starts the unit if muster or the cluster may start it. The cluster may start any unit
     // that only services after pacemaker require.
     const isStarted = (wanted.started && !facts.refuseManualStart) || behind.has(name) || later.includes(unit);
-    return load.length > 0 || isStarted ? load : nothingStarts(facts, role, needed);
+    return load.length > 0 || isStarted ? load : describeIfNeverStarted(facts, role, needed);
   });
   return [...services, ...found];
 }
@@ -68,7 +68,7 @@ export function notLoaded(facts: UnitFacts, role: string, needed: boolean): Find
  * Reports a prerequisite's unit that is inactive and that no other unit pulls in. It is at most a warning, because
  * D-Bus or udev may still start the unit.
  */
-function nothingStarts(facts: UnitFacts, role: string, needed: boolean): Finding[] {
+function describeIfNeverStarted(facts: UnitFacts, role: string, needed: boolean): Finding[] {
   const { name, activeState, job, unitFileState } = facts;
   // Device, scope, swap and slice units can become active although no other unit pulls them in.
   const comesByItself = /\.(device|scope|swap|slice)$/.test(name);
@@ -95,7 +95,7 @@ export async function checkDeadlock(node: NodeFacts): Promise<Finding[]> {
   const behind = behindTheGate(node.config);
   const { services } = node;
   const units = prerequisites.map(({ unit }) => unit);
-  const [ways, needing] = await Promise.all([waysFrom([bootUnit], units, node), unitsNeedingDaemons(units, node)]);
+  const [chains, needing] = await Promise.all([waysFrom([bootUnit], units, node), unitsNeedingDaemons(units, node)]);
 
   return prerequisites.flatMap(({ prerequisite: { name, required }, unit, alternative }): Finding[] => {
     // The deadlock is only a warning if the cluster can still start, because the prerequisite is optional or has an
@@ -107,13 +107,14 @@ export async function checkDeadlock(node: NodeFacts): Promise<Finding[]> {
     // because muster starts A first.
     const [first = ''] = behind.get(name) ?? services;
     if (services.slice(0, services.indexOf(first)).includes(unit)) return [];
-    if (services.includes(unit)) return found(waitsForService(name, unit, behind.has(name) ? first : undefined));
+    if (services.includes(unit))
+      return found(describeServiceDeadlock(name, unit, behind.has(name) ? first : undefined));
 
     const daemon = behind.has(name) ? undefined : needing.get(unit);
-    if (daemon !== undefined) return found(waitsForDaemon(name, unit, daemon));
+    if (daemon !== undefined) return found(describeDaemonDeadlock(name, unit, daemon));
 
-    const way = unit === bootUnit ? [bootUnit, unit] : ways.get(unit);
-    return way ? found(waitsForMuster(name, unit, way)) : [];
+    const chain = unit === bootUnit ? [bootUnit, unit] : chains.get(unit);
+    return chain ? found(describeMusterDeadlock(name, unit, chain)) : [];
   });
 }
 
@@ -123,7 +124,7 @@ type Deadlock = Pick<Finding, 'message' | 'remedy'>;
  * Describes the deadlock of a prerequisite that waits for a unit in `services:`. `requiredBy` is the first service that
  * requires the prerequisite, or undefined if all services wait for it.
  */
-function waitsForService(name: string, unit: string, requiredBy: string | undefined): Deadlock {
+function describeServiceDeadlock(name: string, unit: string, requiredBy: string | undefined): Deadlock {
   const after = requiredBy === undefined ? 'all prerequisites' : `${requiredBy}, and ${requiredBy} requires ${name}`;
   const reason = requiredBy === unit ? `and ${unit} requires ${name}` : `which muster starts only after ${after}`;
   return {
@@ -132,18 +133,18 @@ function waitsForService(name: string, unit: string, requiredBy: string | undefi
   };
 }
 
-function waitsForDaemon(name: string, unit: string, daemon: string): Deadlock {
+function describeDaemonDeadlock(name: string, unit: string, daemon: string): Deadlock {
   return {
     message: `prerequisite ${name} waits for ${unit}, which starts only after ${daemon} and cannot run without it`,
     remedy: `remove ${name} from the prerequisites, or name it in requires: of a service after ${daemon}`,
   };
 }
 
-function waitsForMuster(name: string, unit: string, way: readonly string[]): Deadlock {
-  const through = way.length > 2 ? ` (through ${way.slice(1, -1).join(', ')})` : '';
+function describeMusterDeadlock(name: string, unit: string, chain: readonly string[]): Deadlock {
+  const through = chain.length > 2 ? ` (through ${chain.slice(1, -1).join(', ')})` : '';
   return {
-    message: `prerequisite ${name} waits for ${unit}, which systemd starts at boot only after ${way[0] ?? ''}${through}. muster and ${unit} would wait for each other`,
-    remedy: `${removeOrder(way)}; or remove ${name} from the prerequisites`,
+    message: `prerequisite ${name} waits for ${unit}, which systemd starts at boot only after ${chain[0] ?? ''}${through}. muster and ${unit} would wait for each other`,
+    remedy: `${removeOrder(chain)}; or remove ${name} from the prerequisites`,
   };
 }
 
@@ -159,14 +160,14 @@ async function unitsNeedingDaemons(units: readonly string[], node: NodeFacts): P
     return [...requiredBy, ...boundBy].filter(unit => before.includes(unit));
   };
   const daemons = node.services.filter(unit => clusterDaemons.includes(unit));
-  const ways = await walk(daemons, level => Promise.all(level.map(needing)));
+  const chains = await walk(daemons, level => Promise.all(level.map(needing)));
 
   const down = await factsOfThoseDown(units, node);
   for (const unit of units) {
     // systemd unloads an inactive unit that nothing pulls in, so it is missing from other units' RequiredBy=. Check its
     // own Requires= and BindsTo= too.
-    const needed = requiredFirst(down.get(unit)).find(other => ways.has(other));
-    const [daemon] = ways.get(needed ?? unit) ?? [];
+    const needed = requiredFirst(down.get(unit)).find(other => chains.has(other));
+    const [daemon] = chains.get(needed ?? unit) ?? [];
     if (daemon !== undefined) found.set(unit, daemon);
   }
   return found;
@@ -180,9 +181,9 @@ function requiredFirst(facts: UnitFacts | undefined): string[] {
  * Returns advice on removing an After= dependency. It recommends `systemctl edit --full`, because a drop-in can only
  * add to After=.
  */
-export function removeOrder(way: readonly string[]): string {
-  const [first, last] = [way[0] ?? '', way.at(-1) ?? ''];
-  return way.length > 2
+export function removeOrder(chain: readonly string[]): string {
+  const [first, last] = [chain[0] ?? '', chain.at(-1) ?? ''];
+  return chain.length > 2
     ? `change the start order so that ${last} does not come after ${first}`
     : `remove After=${first} from ${last}: systemctl edit --full ${shellQuote(last)}`;
 }

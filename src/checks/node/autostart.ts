@@ -19,24 +19,30 @@ const notReachedAtBoot = /^(rescue|emergency|initrd|system-update|runlevel\d)\.t
  * Matches units that may pull in a cluster daemon without bypassing muster: muster itself, and sbd, which starts and
  * stops with corosync.
  */
-const partOfTheCluster = /^(sbd|sbd_remote|muster)\.service$/;
+const clusterUnitPattern = /^(sbd|sbd_remote|muster)\.service$/;
 
 const isTrigger = (unit: string): boolean => /\.(timer|path|socket)$/.test(unit);
 
 /** Reports the units that start the cluster without muster, and reports if nothing starts it. */
 export async function checkAutostart(node: NodeFacts): Promise<Finding[]> {
-  const [own, gate, ways] = await Promise.all([node.unit(bootUnit), node.unit(gateUnit), waysToDaemons(node)]);
+  const [own, gate, chains] = await Promise.all([node.unit(bootUnit), node.unit(gateUnit), findChainsToDaemons(node)]);
   const isInstalled = own.unitFileState === 'enabled';
   if (isInstalled && gate.unitFileState === 'enabled')
-    return [...(await checkTriggers(ways, node)), ...(await checkRestarts(ways, node)), ...(await checkMuster(node))];
+    return [
+      ...(await checkTriggers(chains, node)),
+      ...(await checkRestarts(chains, node)),
+      ...(await checkMuster(node)),
+    ];
 
-  const atBoot = await collect([...ways], async ([unit, way]) => ((await isWantedByBoot(unit, node)) ? [way] : []));
+  const atBoot = await collect([...chains], async ([unit, chain]) =>
+    (await isWantedByBoot(unit, node)) ? [chain] : [],
+  );
   if (atBoot.length === 0) return checkMuster(node);
 
-  const daemons = atBoot.filter(way => way.length === 1);
-  return collect(daemons.length > 0 ? daemons : atBoot, async (way): Promise<Finding[]> => {
-    const started = way.length === 1 ? 'it' : (way[0] ?? '');
-    const message = `${await describeWay(way, node)}. systemd starts ${started} at boot without waiting for any prerequisite`;
+  const daemons = atBoot.filter(chain => chain.length === 1);
+  return collect(daemons.length > 0 ? daemons : atBoot, async (chain): Promise<Finding[]> => {
+    const started = chain.length === 1 ? 'it' : (chain[0] ?? '');
+    const message = `${await describeChain(chain, node)}. systemd starts ${started} at boot without waiting for any prerequisite`;
     // Before `muster install`, it is normal that systemd starts the cluster by itself, so that is only a warning.
     const severity = isInstalled ? 'error' : 'warning';
     return [{ code: 'autostart', severity, message, remedy: 'to let muster start it in order: muster install' }];
@@ -46,11 +52,12 @@ export async function checkAutostart(node: NodeFacts): Promise<Finding[]> {
 /**
  * Finds each loaded unit that pulls in or triggers a cluster daemon, and maps it to the chain of units between the two.
  */
-function waysToDaemons(node: NodeFacts): Promise<Ways> {
+function findChainsToDaemons(node: NodeFacts): Promise<Ways> {
   const daemons = clusterDaemons.filter(unit => [corosync, pacemaker, ...node.services].includes(unit));
-  const counts = (unit: string) => ![reachedAtBoot, notReachedAtBoot, partOfTheCluster].some(names => names.test(unit));
-  const above = async (unit: string) => startersOf(await node.unit(unit)).filter(counts);
-  return walk(daemons, level => Promise.all(level.map(above)));
+  const counts = (unit: string) =>
+    ![reachedAtBoot, notReachedAtBoot, clusterUnitPattern].some(names => names.test(unit));
+  const listStarters = async (unit: string) => startersOf(await node.unit(unit)).filter(counts);
+  return walk(daemons, level => Promise.all(level.map(listStarters)));
 }
 
 /**
@@ -69,15 +76,15 @@ async function isLinkedForEarlierMuster(unit: string, { files }: NodeFacts): Pro
   return (await files.list(`/etc/systemd/system/${earlierStartsTarget}.wants`))?.includes(unit) === true;
 }
 
-async function describeWay(way: readonly string[], node: NodeFacts): Promise<string> {
-  const [daemon = '', unit = ''] = [way[0], way.at(-1)];
+async function describeChain(chain: readonly string[], node: NodeFacts): Promise<string> {
+  const [daemon = '', unit = ''] = [chain[0], chain.at(-1)];
   const facts = await node.unit(unit);
   const target =
     facts.unitFileState === 'enabled' ? undefined : startersOf(facts).find(starter => reachedAtBoot.test(starter));
   const start = target ? `${unit} is not enabled, but ${target} pulls it in` : `${unit} is enabled`;
-  if (way.length === 1) return start;
+  if (chain.length === 1) return start;
 
-  const through = way.length > 2 ? ` (${way.toReversed().join(' > ')})` : '';
+  const through = chain.length > 2 ? ` (${chain.toReversed().join(' > ')})` : '';
   return `${start}${target ? ', and it' : ' and'} pulls in ${daemon}${through}`;
 }
 
@@ -96,12 +103,13 @@ const whileWaiting = 'starts the cluster even while muster waits or holds this n
  * Reports timer, path and socket units that can start the cluster while muster still waits. muster cannot distinguish
  * such a start from an administrator's.
  */
-function checkTriggers(ways: Ways, node: NodeFacts): Promise<Finding[]> {
-  const triggers = [...ways].filter(([unit]) => isTrigger(unit));
-  return collect(triggers, async ([unit, way]): Promise<Finding[]> => {
+function checkTriggers(chains: Ways, node: NodeFacts): Promise<Finding[]> {
+  const triggers = [...chains].filter(([unit]) => isTrigger(unit));
+  return collect(triggers, async ([unit, chain]): Promise<Finding[]> => {
     if (!(await isWantedByBoot(unit, node))) return [];
-    const message = `${await describeWay(way, node)}, so it ${whileWaiting}`;
-    if (way.length > 2) return [{ code: 'autostart', severity: 'warning', message, remedy: toOrderOnly(way) }];
+    const message = `${await describeChain(chain, node)}, so it ${whileWaiting}`;
+    if (chain.length > 2)
+      return [{ code: 'autostart', severity: 'warning', message, remedy: adviseOrderingOnly(chain) }];
 
     const isEnabled = (await node.unit(unit)).unitFileState === 'enabled';
     const byLink = `find the link and remove it: ls /{etc,run,usr/lib}/systemd/system/*.target.*/${shellQuote(unit)}`;
@@ -115,8 +123,8 @@ function checkTriggers(ways: Ways, node: NodeFacts): Promise<Finding[]> {
  * Reports services with Restart= that pull in a cluster daemon, because each restart would start the cluster while
  * muster waits. A service that is ordered after a daemon is harmless, because it does not run during that wait.
  */
-async function checkRestarts(ways: Ways, node: NodeFacts): Promise<Finding[]> {
-  const services = [...ways.keys()].filter(unit => unit.endsWith('.service') && !clusterDaemons.includes(unit));
+async function checkRestarts(chains: Ways, node: NodeFacts): Promise<Finding[]> {
+  const services = [...chains.keys()].filter(unit => unit.endsWith('.service') && !clusterDaemons.includes(unit));
   const restarting = await collect(services, async unit => {
     const { restart = 'no' } = (await node.settings(unit)) ?? {};
     return ['', 'no'].includes(restart) || !(await isWantedByBoot(unit, node)) ? [] : [unit];
@@ -126,13 +134,13 @@ async function checkRestarts(ways: Ways, node: NodeFacts): Promise<Finding[]> {
   const running = restarting.filter(unit => !parked.has(unit) && !node.services.includes(unit));
 
   return collect(running, async (unit): Promise<Finding[]> => {
-    const way = ways.get(unit) ?? [];
-    const message = `${await describeWay(way, node)}, so each restart of it (Restart=) ${whileWaiting}`;
-    return [{ code: 'autostart', severity: 'warning', message, remedy: toOrderOnly(way) }];
+    const chain = chains.get(unit) ?? [];
+    const message = `${await describeChain(chain, node)}, so each restart of it (Restart=) ${whileWaiting}`;
+    return [{ code: 'autostart', severity: 'warning', message, remedy: adviseOrderingOnly(chain) }];
   });
 }
 
-function toOrderOnly([daemon = '', unit = '']: readonly string[]): string {
+function adviseOrderingOnly([daemon = '', unit = '']: readonly string[]): string {
   return `if that must not happen, remove the dependency of ${unit} on ${daemon}, and keep only its order: systemctl edit --full ${shellQuote(unit)}`;
 }
 

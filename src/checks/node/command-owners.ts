@@ -15,16 +15,16 @@ const changesUser = /(^|\/)(runuser|su|sudo|setpriv)$/;
 const asOwner = 'or run it as its owner, as in `command: [runuser, -u, USER, --, PROGRAM]`';
 
 export function checkCommandOwners(node: NodeFacts): Promise<Finding[]> {
-  return collect(conditionsOf(node.config), ({ owner, spec }) =>
+  return collect(listConditions(node.config), ({ owner, spec }) =>
     collect(leavesOf(spec), async ({ kind, settings }): Promise<Finding[]> => {
       if (kind !== 'command') return [];
-      const [program, ...words] = realOf(settings).command;
+      const [program, ...args] = realOf(settings).command;
       const shown = settings.command.join(' ');
-      for (const path of [await whereIs(program, node), ...scriptOf(program, words)]) {
+      for (const path of [await resolveProgram(program, node), ...findScripts(program, args)]) {
         const distrust = await distrustOf(path, node.files);
         if (distrust === undefined) continue;
         // The arguments of a private file appear in no output.
-        const isSecret = words.length > 0 && !path.endsWith(program) && !shown.includes(path);
+        const isSecret = args.length > 0 && !path.endsWith(program) && !shown.includes(path);
         const { message, remedy } = isSecret ? secretScript : distrust;
         const fact = `the command of ${owner} runs as root, but ${message}`;
         return [{ code: 'command-untrusted', severity: 'warning', message: fact, remedy: `${remedy}; ${asOwner}` }];
@@ -36,14 +36,14 @@ export function checkCommandOwners(node: NodeFacts): Promise<Finding[]> {
 
 const secretScript = { message: 'another user can change its script', remedy: 'give it and its folders to root' };
 
-function conditionsOf({ prerequisites, services }: Config): { owner: string; spec: ConditionSpec }[] {
+function listConditions({ prerequisites, services }: Config): { owner: string; spec: ConditionSpec }[] {
   return [
     ...prerequisites.map(({ name, spec }) => ({ owner: `prerequisite ${name}`, spec })),
     ...services.flatMap(({ unit, ready }) => (ready ? [{ owner: `service ${unit}`, spec: ready }] : [])),
   ];
 }
 
-async function whereIs(program: string, { files }: NodeFacts): Promise<string> {
+async function resolveProgram(program: string, { files }: NodeFacts): Promise<string> {
   if (program.includes('/')) return program;
   const paths = searchPath.map(folder => `${folder}/${program}`);
   const types = await Promise.all(paths.map(path => files.type(path)));
@@ -51,12 +51,12 @@ async function whereIs(program: string, { files }: NodeFacts): Promise<string> {
 }
 
 /** Returns the script that an interpreter or a wrapper such as `timeout` runs, if its arguments name one. */
-function scriptOf(program: string, words: readonly string[]): string[] {
+function findScripts(program: string, args: readonly string[]): string[] {
   if (!runsArgument.test(program)) return [];
-  const first = words.flatMap(word => word.trim().split(/\s+/, 1)).findIndex(isProgram);
-  const next = words[first]?.trim().split(/\s+/, 1)[0];
+  const first = args.flatMap(word => word.trim().split(/\s+/, 1)).findIndex(isProgram);
+  const next = args[first]?.trim().split(/\s+/, 1)[0];
   if (next === undefined || changesUser.test(next)) return [];
-  return [...(next.startsWith('/') ? [next] : []), ...scriptOf(next, words.slice(first + 1))];
+  return [...(next.startsWith('/') ? [next] : []), ...findScripts(next, args.slice(first + 1))];
 }
 
 function isProgram(word: string): boolean {

@@ -37,10 +37,10 @@ export async function checkRequireQuorum(node: NodeFacts): Promise<Finding[]> {
   if (!requireQuorum || !(await node.quorum()).waitForAll) return [];
 
   const wouldStop = attempts > 1 || onFailure === 'stop';
-  const leads = wouldStop
+  const consequence = wouldStop
     ? 'muster does not restart it for that, whatever attempts: and onFailure: say'
     : 'its run fails although nothing is wrong';
-  const message = `requireQuorum: true conflicts with wait_for_all in corosync.conf, which two_node implies. The first node to boot has no quorum until it has seen all others, and ${leads}`;
+  const message = `requireQuorum: true conflicts with wait_for_all in corosync.conf, which two_node implies. The first node to boot has no quorum until it has seen all others, and ${consequence}`;
   const remedy = 'remove requireQuorum: from the file. The report always says whether the node is quorate';
   return [{ code: 'require-quorum', severity: wouldStop ? 'error' : 'warning', message, remedy }];
 }

@@ -14,14 +14,14 @@ import { cannotKnowEffect, combine, type Outcome } from '../outcome.ts';
 
 type CrashPorts = Pick<Ports, 'systemd' | 'clock'>;
 
-const fewestRestarts = 3;
+const minRestarts = 3;
 /** A service that has stayed up this long has recovered. systemd's count of its restarts never goes down by itself. */
 const recoveryTime: Milliseconds = 120_000;
 
 export function findCrashLoops(config: Config, ports: CrashPorts): Promise<Obstacle[]> {
   return collect(requiredServices(config), async (unit): Promise<Obstacle[]> => {
     const restarts = await ports.systemd.restarts(unit);
-    if (restarts < fewestRestarts || !(await hasCrashedLately(unit, ports))) return [];
+    if (restarts < minRestarts || !(await hasCrashedLately(unit, ports))) return [];
 
     const effect = `${unit} keeps crashing`;
     const message = `${effect}, and systemd has restarted it ${restarts} times`;

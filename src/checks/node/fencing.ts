@@ -49,11 +49,11 @@ function lateJoinFindings(config: Config, cib: Cib): Finding[] {
   // Peers may fence a node that joins later than `dc-deadtime`, so muster warns about the unlimited wait for a required
   // prerequisite. It assumes that an administrator who raised `dc-deadtime` to at least muster's deadline accepts that
   // wait.
-  const isWeighed = cib.options.has('dc-deadtime') && deadTime >= config.deadline + stagger;
+  const isWaitAccepted = cib.options.has('dc-deadtime') && deadTime >= config.deadline + stagger;
   const limits = planRun(config).prerequisites.filter(entry => !entry.implicit && !behind.has(entry.name));
   const planned = Math.max(0, ...limits.map(({ latest }) => latest));
   const limited = followPeers && !isAnyRequired ? Math.min(planned, safeDelay(cib)) : planned;
-  const longest = (isWeighed || !isAnyRequired ? limited : Infinity) + stagger;
+  const longest = (isWaitAccepted || !isAnyRequired ? limited : Infinity) + stagger;
   if (longest <= deadTime) return [];
 
   const ownLimit = longest - stagger < config.deadline ? 'timeout' : 'deadline';
@@ -78,32 +78,32 @@ function lateJoinFindings(config: Config, cib: Cib): Finding[] {
  */
 export async function checkSbd(
   node: NodeFacts,
-  msgwaitOf?: (settings: SbdSettings) => Promise<Milliseconds | undefined>,
+  readMsgwait?: (settings: SbdSettings) => Promise<Milliseconds | undefined>,
 ): Promise<Outcome> {
   const isRemote = node.services.includes(pacemakerRemote);
   const unit = isRemote ? 'sbd_remote.service' : 'sbd.service';
   const sbd = await node.unit(unit);
   if (!isEnabled(sbd)) return notApplicable;
 
-  const { file: place = '', values } = await daemonSettings('sbd', node.files);
+  const { file: sbdFile = '', values } = await daemonSettings('sbd', node.files);
   const setting = startDelayOf(values);
   if (setting === 0) return passed;
 
-  const delay = setting === 'msgwait' ? await msgwaitOf?.(values) : setting;
+  const delay = setting === 'msgwait' ? await readMsgwait?.(values) : setting;
   const limit = (await node.settings(unit))?.timeoutStartMs ?? Infinity;
   const time = delay === undefined ? 'for the msgwait of its disk' : formatDuration(delay);
-  const waits = `sbd waits ${time} before it starts (SBD_DELAY_START in ${place})`;
+  const waits = `sbd waits ${time} before it starts (SBD_DELAY_START in ${sbdFile})`;
   if (delay !== undefined && delay >= limit) {
     const message = `${waits}, but systemd stops it after ${formatDuration(limit)} (TimeoutStartSec of ${unit}). pacemaker would never start`;
     const remedy = `set TimeoutStartSec=${Math.ceil((delay * 1.2) / 1000)}s under [Service]: systemctl edit ${unit}; or set a shorter SBD_DELAY_START`;
     return failed({ code: 'timeouts', severity: 'error', message, remedy, nextBoot: down });
   }
 
-  const ofDelay = delay === undefined ? judgeUnreadDelay(waits, limit) : passed;
+  const delayOutcome = delay === undefined ? judgeUnreadDelay(waits, limit) : passed;
   // The delay of sbd is harmless if the node does not vote meanwhile. That holds on a pacemaker_remote node, and if
   // corosync is ordered after sbd.
-  if (isRemote || (await startsBeforeCorosync(sbd, node))) return ofDelay;
-  return combine([ofDelay, passedWith(sbdGap(waits, place, (await node.quorum()).waitForAll))]);
+  if (isRemote || (await startsBeforeCorosync(sbd, node))) return delayOutcome;
+  return combine([delayOutcome, passedWith(describeSbdGap(waits, sbdFile, (await node.quorum()).waitForAll))]);
 }
 
 function judgeUnreadDelay(waits: string, limit: Milliseconds): Outcome {
@@ -118,13 +118,13 @@ async function startsBeforeCorosync({ name, before }: UnitFacts, node: NodeFacts
  * Builds the finding that corosync already votes while sbd's start delay holds up pacemaker. `sbdFile` is the path of
  * sbd's configuration file.
  */
-function sbdGap(waits: string, place: string, waitForAll: boolean): Finding {
+function describeSbdGap(waits: string, sbdFile: string, waitForAll: boolean): Finding {
   const danger = waitForAll ? '' : ', so this node may be fenced';
   const andWait = waitForAll ? '' : `, and ${addWaitForAll}`;
   const message = `${waits}. pacemaker waits for sbd while corosync already votes${danger}`;
   // muster advises keeping SBD_DELAY_START on a virtual machine, which may reboot before its peers know that it was
   // fenced. crmsh also sets that option on virtual machines, and checks it.
-  const remedy = `on a virtual machine, keep the delay, which crmsh sets there${andWait}; on hardware that boots slowly, set SBD_DELAY_START=no in ${place}`;
+  const remedy = `on a virtual machine, keep the delay, which crmsh sets there${andWait}; on hardware that boots slowly, set SBD_DELAY_START=no in ${sbdFile}`;
   return { code: 'gap', severity: waitForAll ? 'note' : 'warning', message, remedy };
 }
 
@@ -142,17 +142,19 @@ export async function checkSbdQuorum(node: NodeFacts): Promise<Finding[]> {
   const watchdog = pacemakerTime(settings.get('SBD_WATCHDOG_TIMEOUT') ?? '') ?? defaultWatchdogTimeout;
   if (deviceTimeout <= watchdog) return [];
 
-  const enough = Math.ceil(deviceTimeout / 1000) + 5;
+  const advisedSeconds = Math.ceil(deviceTimeout / 1000) + 5;
   // pacemaker exits permanently if its stonith-watchdog-timeout is shorter than sbd's watchdog timeout, so the advice
   // raises that property first. An unset or negative value can stay.
   const options = (await node.cib())?.options;
   const name = ['fencing-watchdog-timeout', 'stonith-watchdog-timeout'].find(option => options?.has(option)) ?? '';
   const pacemakerTimeoutMs = pacemakerTime(options?.get(name) ?? '') || Infinity;
-  const isShort = pacemakerTimeoutMs < 2 * enough * 1000;
-  const raiseFirst = isShort ? `first run: crm_attribute --name ${shellQuote(name)} --update ${2 * enough}; then ` : '';
+  const isShort = pacemakerTimeoutMs < 2 * advisedSeconds * 1000;
+  const raiseFirst = isShort
+    ? `first run: crm_attribute --name ${shellQuote(name)} --update ${2 * advisedSeconds}; then `
+    : '';
 
   const message = `sbd does not trust the quorum device, because its sync_timeout in corosync.conf (${formatDuration(deviceTimeout)}) is longer than SBD_WATCHDOG_TIMEOUT in ${file} (${formatDuration(watchdog)}). This node may notice a lost quorum only after its peers consider it reset`;
-  const remedy = `${raiseFirst}set SBD_WATCHDOG_TIMEOUT=${enough} in ${file} on all nodes`;
+  const remedy = `${raiseFirst}set SBD_WATCHDOG_TIMEOUT=${advisedSeconds} in ${file} on all nodes`;
   return [{ code: 'timeouts', severity: 'warning', message, remedy }];
 }
 

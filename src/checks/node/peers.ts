@@ -13,7 +13,7 @@ import type { NodeFacts } from '../node-facts.ts';
 const knownHostsPath = '/var/lib/pcsd/known-hosts';
 const knownHostsFile = z.object({ known_hosts: z.record(z.string(), z.unknown()) });
 /** muster asks only this many peers in parallel, because each call of pcs costs half a second of CPU time. */
-const atOnce = 8;
+const concurrency = 8;
 
 type Answer = { readonly peer: string; readonly conf: string } | { readonly problem: string };
 
@@ -25,13 +25,13 @@ export async function checkPeers(node: NodeFacts, commands: Commands, signal: Ab
   const own = await node.files.read(usualConf);
   if (own === undefined) return [];
 
-  const peers = await peersOf(own, node);
+  const peers = await listAuthenticatedPeers(own, node);
   const queue = peers.entries();
   const answers: Answer[] = [];
   const worker = async () => {
-    for (const [i, peer] of queue) answers[i] = await ask(peer, commands, signal);
+    for (const [i, peer] of queue) answers[i] = await fetchPeerConf(peer, commands, signal);
   };
-  await Promise.all(Array.from({ length: atOnce }, worker));
+  await Promise.all(Array.from({ length: concurrency }, worker));
 
   const received = answers.filter(answer => 'conf' in answer);
   const differing = Map.groupBy(received, ({ conf }) => differingKeys(own, conf).join(', '));
@@ -51,16 +51,16 @@ export async function checkPeers(node: NodeFacts, commands: Commands, signal: Ab
   return [...found, { code: 'not-visible', severity: 'note', message, remedy }];
 }
 
-async function peersOf(own: string, { files }: NodeFacts): Promise<string[]> {
+async function listAuthenticatedPeers(own: string, { files }: NodeFacts): Promise<string[]> {
   const text = await files.read(knownHostsPath);
   if (text === undefined || (await hasOnlyCrmsh(files))) return [];
-  const known = knownHosts(text);
+  const known = parseKnownHosts(text);
   const nodes = clusterNodes(own);
   const itself = nodeNamed((await files.read('/proc/sys/kernel/hostname'))?.trim() ?? '', nodes);
   return nodes.filter(member => member !== itself && Object.hasOwn(known, member.name)).map(({ name }) => name);
 }
 
-function knownHosts(text: string): Readonly<Record<string, unknown>> {
+function parseKnownHosts(text: string): Readonly<Record<string, unknown>> {
   try {
     return knownHostsFile.parse(JSON.parse(text)).known_hosts;
   } catch (error) {
@@ -69,7 +69,7 @@ function knownHosts(text: string): Readonly<Record<string, unknown>> {
   }
 }
 
-async function ask(peer: string, commands: Commands, signal: AbortSignal): Promise<Answer> {
+async function fetchPeerConf(peer: string, commands: Commands, signal: AbortSignal): Promise<Answer> {
   // Without --request-timeout, pcs waits 60 s for a node that is down.
   const argv = ['pcs', '--request-timeout=2', 'cluster', 'corosync', peer];
   const { exitCode, stdout, stderr, spawnError, timedOut } = await commands.run(argv, { timeout: 10_000, signal });

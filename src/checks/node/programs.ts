@@ -37,7 +37,7 @@ export async function checkPrograms({ config, services, files }: NodeFacts): Pro
     return [{ code: 'program-missing', severity: 'error', message, remedy: installHints[hint] }];
   });
 
-  const ofCommands = leaves.map(async ({ name, leaf }): Promise<Finding[]> => {
+  const commandFindings = leaves.map(async ({ name, leaf }): Promise<Finding[]> => {
     const program = leaf.kind === 'command' ? leaf.settings.command[0] : '';
     if (!program.startsWith('/') || (await files.type(program)) !== undefined) return [];
     const message = `${program}, which prerequisite ${name} runs, does not exist`;
@@ -45,7 +45,7 @@ export async function checkPrograms({ config, services, files }: NodeFacts): Pro
     return [{ code: 'program-missing', severity: 'warning', message, remedy }];
   });
 
-  return (await Promise.all([...own, ...ofCommands])).flat();
+  return (await Promise.all([...own, ...commandFindings])).flat();
 }
 
 /**
@@ -55,35 +55,39 @@ export async function checkPrograms({ config, services, files }: NodeFacts): Pro
 export async function checkVersions(node: NodeFacts, commands: Commands, signal: AbortSignal): Promise<Finding[]> {
   const has = (...units: string[]) => units.some(unit => node.services.includes(unit));
   // The version commands work while the cluster is down, because none of them contacts a daemon.
-  const versionBy = async (argv: readonly string[], pattern: RegExp) =>
+  const queryVersion = async (argv: readonly string[], pattern: RegExp) =>
     pattern.exec((await commands.run(argv, { timeout: 5000, signal })).stdout)?.[1];
 
   // If systemd has loaded muster.service, systemd is new enough, so muster does not ask for its version.
   const isAccepted = (await node.unit('muster.service')).loadState === 'loaded';
-  const [ofSystemd, ofCorosync, ofPacemaker] = await Promise.all([
-    !isAccepted && versionBy(['systemctl', '--version'], /^systemd (?:\d+ \()?(\d[^ )\n]*)/),
-    has(corosync) && versionBy(['corosync', '-v'], /version '(\d[\d.]*)/),
-    has(pacemaker, pacemakerRemote) && versionBy(['crm_mon', '--version'], /^Pacemaker (\d[\d.]*)/),
+  const [systemdVersion, corosyncVersion, pacemakerVersion] = await Promise.all([
+    !isAccepted && queryVersion(['systemctl', '--version'], /^systemd (?:\d+ \()?(\d[^ )\n]*)/),
+    has(corosync) && queryVersion(['corosync', '-v'], /version '(\d[\d.]*)/),
+    has(pacemaker, pacemakerRemote) && queryVersion(['crm_mon', '--version'], /^Pacemaker (\d[\d.]*)/),
   ]);
 
   const isOlder = (version: string, other: string) => version.localeCompare(other, 'en', { numeric: true }) < 0;
   const found: Finding[] = [];
   // muster.service needs Restart= on a oneshot service, which came with systemd 244 and RHEL 8's 239-61. A bare version
   // `239` is not reported, because it may be either old or patched.
-  if (ofSystemd && ofSystemd !== '239' && isOlder(ofSystemd, ofSystemd.startsWith('239') ? '239-61' : '244')) {
-    const message = `systemd ${ofSystemd} refuses the boot unit of muster, which needs version 244, or 239-61 on RHEL 8`;
+  if (
+    systemdVersion &&
+    systemdVersion !== '239' &&
+    isOlder(systemdVersion, systemdVersion.startsWith('239') ? '239-61' : '244')
+  ) {
+    const message = `systemd ${systemdVersion} refuses the boot unit of muster, which needs version 244, or 239-61 on RHEL 8`;
     const remedy = 'upgrade this system; RHEL 8 needs 8.7 or newer';
     found.push({ code: 'too-old', severity: 'error', message, remedy });
   }
 
-  if (ofCorosync && isOlder(ofCorosync, '2.4.5')) {
-    const message = `corosync ${ofCorosync} is older than 2.4.5, the oldest version that muster supports`;
+  if (corosyncVersion && isOlder(corosyncVersion, '2.4.5')) {
+    const message = `corosync ${corosyncVersion} is older than 2.4.5, the oldest version that muster supports`;
     const remedy = 'upgrade corosync on all nodes, one at a time';
     found.push({ code: 'too-old', severity: 'warning', message, remedy });
   }
 
-  if (ofPacemaker && isOlder(ofPacemaker, '2.0.3')) {
-    const message = `pacemaker ${ofPacemaker} is older than 2.0.3, so muster cannot tell whether this node has joined the cluster`;
+  if (pacemakerVersion && isOlder(pacemakerVersion, '2.0.3')) {
+    const message = `pacemaker ${pacemakerVersion} is older than 2.0.3, so muster cannot tell whether this node has joined the cluster`;
     const remedy = 'upgrade pacemaker on all nodes, one at a time';
     found.push({ code: 'too-old', severity: 'error', message, remedy });
   }

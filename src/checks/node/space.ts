@@ -7,12 +7,12 @@ import type { Files } from '../../ports.ts';
 /**
  * A file system with fewer free bytes than this counts as full, because a full one often still shows a few free blocks.
  */
-const least = 256 * 1024;
+const minFreeBytes = 256 * 1024;
 
 /** True if the file system of `path` lacks space or inodes. Returns undefined if that cannot be read. */
 export async function isFull(path: string, files: Pick<Files, 'space'>): Promise<boolean | undefined> {
   const space = await files.space(path).catch(logError);
-  return space && (space.free < least || !space.hasInodes);
+  return space && (space.free < minFreeBytes || !space.hasInodes);
 }
 
 /**

@@ -15,8 +15,8 @@ interface Edit {
 }
 
 const unique = (texts: readonly string[]): string[] => [...new Set(texts)];
-const startsOf = ({ actions }: Starter): Action[] => actions.filter(({ daemon }) => daemon);
-const stopsOf = ({ actions }: Starter): Place[] =>
+const listStarts = ({ actions }: Starter): Action[] => actions.filter(({ daemon }) => daemon);
+const listStops = ({ actions }: Starter): Place[] =>
   actions.flatMap(({ isStop, stack }) => (isStop ? stack.slice(-1) : []));
 
 /** A semicolon in a file's name must not begin another step of the remedy. */
@@ -28,7 +28,7 @@ function describePlaces(places: readonly Place[]): string {
 }
 
 export function describeStarter(starter: Starter): string {
-  const starts = startsOf(starter);
+  const starts = listStarts(starter);
   const daemons = joinNames(unique(starts.flatMap(({ daemon }) => daemon ?? [])));
   return `${printable(starter.name)} starts ${daemons} at ${describePlaces(starts.flatMap(({ stack }) => stack.slice(-1)))}`;
 }
@@ -38,12 +38,12 @@ export function toSwitchOff(starter: Starter): string {
   if (starter.toDisable.length > 0)
     return `switch the script off without a stop, which may stop the cluster too: systemctl disable ${shellLine(starter.toDisable)}`;
 
-  const edits = editsOf(starter);
+  const edits = planEdits(starter);
   const steps = [...Map.groupBy(edits, instructionFor)].map(
     ([instruction, alike]) =>
       `${instruction} ${describePlaces(alike.map(({ place }) => place))}${commandFor(alike[0])}`,
   );
-  const stops = stopsOf(starter);
+  const stops = listStops(starter);
   if (stops.length > 0)
     steps.push(
       `also take out what stops or disables the cluster at ${describePlaces(stops)}, because nothing would start it again`,
@@ -58,14 +58,14 @@ export function toSwitchOff(starter: Starter): string {
 export function toSwitchOn(starter: Starter): string {
   if (starter.toDisable.length > 0)
     return `switch your start script on again: systemctl enable ${shellLine(starter.toDisable)}`;
-  const places = [...editsOf(starter).map(({ place }) => place), ...stopsOf(starter)];
+  const places = [...planEdits(starter).map(({ place }) => place), ...listStops(starter)];
   return `switch your start script on again at ${describePlaces(places)}`;
 }
 
 /** Finds for each start the outermost call that does no other work. One edit there also ends the script's own waiting. */
-function editsOf(starter: Starter): Edit[] {
+function planEdits(starter: Starter): Edit[] {
   const working = new Set(starter.actions.flatMap(({ daemon, stack }) => (daemon ? [] : stack)));
-  return startsOf(starter).flatMap(({ stack }) => {
+  return listStarts(starter).flatMap(({ stack }) => {
     const candidates = stack.filter(call => call.word !== '' && !working.has(call));
     const keepsScript = starter.mustKeepRunning && stack[0]?.word === 'ExecStart';
     const place = candidates.at(keepsScript ? -1 : 0) ?? stack.at(-1);

@@ -9,7 +9,7 @@ export interface SavedUnit {
   readonly settings: readonly PlacedSetting[];
 }
 
-export interface Dependency {
+interface Dependency {
   readonly from: string;
   readonly to: string;
   /** `systemctl disable` removes only a `link`, which is one below /etc. */
@@ -34,7 +34,7 @@ export async function readBootUnits(paths: UnitPaths, reader: Reader): Promise<B
     const unit = await readSavedUnit(name, paths, reader);
     if (!unit || units.size >= maxUnits) continue;
     units.set(name, unit);
-    for (const dependency of await dependenciesOf(unit, paths, reader)) {
+    for (const dependency of await readDependencies(unit, paths, reader)) {
       dependencies.push(dependency);
       names.add(dependency.to);
     }
@@ -76,7 +76,7 @@ export function unitsNamedBy(unit: SavedUnit): string[] {
   );
 }
 
-async function dependenciesOf(unit: SavedUnit, paths: UnitPaths, reader: Reader): Promise<Dependency[]> {
+async function readDependencies(unit: SavedUnit, paths: UnitPaths, reader: Reader): Promise<Dependency[]> {
   const from = unit.name;
   const links = await pathsIn(foldersNamed([`${from}.wants`, `${from}.requires`, `${from}.upholds`], paths), reader);
   const triggered = settingsOf(unit, 'Unit').at(-1)?.value ?? from.replace(/\w+$/, 'service');

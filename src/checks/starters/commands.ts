@@ -38,7 +38,7 @@ export function unwrap(argv: readonly string[]): readonly string[] {
   return rest[0] === '-c' ? ['sh', ...rest] : unwrap(rest);
 }
 
-function operandsOf(args: readonly string[]): string[] {
+function listOperands(args: readonly string[]): string[] {
   const takesValue = /^(-[ptnou]|--(job-mode|property|type|request-timeout))$/;
   return args.filter((word, index) => !word.startsWith('-') && !takesValue.test(args[index - 1] ?? ''));
 }
@@ -66,7 +66,7 @@ function unitsNamedWith(
   isOwnName: NameTest,
 ): string[] {
   const name = basename(program);
-  const [first = '', second = '', ...nodes] = operandsOf(args);
+  const [first = '', second = '', ...nodes] = listOperands(args);
 
   if (name === 'systemctl') return unitsOfSystemctl(verbs, args);
   if (['service', 'invoke-rc.d'].includes(name)) return verbs.includes(second) ? [completeUnitName(first)] : [];
@@ -80,7 +80,7 @@ function unitsNamedWith(
 
 function unitsOfSystemctl(verbs: readonly string[], args: readonly string[]): string[] {
   if (args.some(word => /^(-[HM]|--(host|machine|user|root|help))/.test(word))) return [];
-  const [verb = '', ...units] = operandsOf(args);
+  const [verb = '', ...units] = listOperands(args);
   return verbs.includes(verb) ? units.map(completeUnitName) : [];
 }
 
@@ -96,5 +96,5 @@ const passiveCommands =
 export function isPassive([program = ':', ...args]: readonly string[]): boolean {
   const name = basename(program);
   if (['nc', 'ncat'].includes(name)) return args.some(word => /^-\w*z/.test(word));
-  return passivePrograms.has(name) || passiveCommands.test([name, ...operandsOf(args)].join(' '));
+  return passivePrograms.has(name) || passiveCommands.test([name, ...listOperands(args)].join(' '));
 }

@@ -29,11 +29,11 @@ export async function readCronJobs(reader: Reader): Promise<CronJob[]> {
   const tables = ['/etc/crontab', ...(await partsIn('/etc/cron.d', reader))];
   for (const spool of spools) for (const user of (await reader.list(spool)) ?? []) tables.push(`${spool}/${user}`);
   const jobs: CronJob[][] = [];
-  for (const file of tables) jobs.push(jobsIn(file, (await reader.read(file)) ?? ''));
+  for (const file of tables) jobs.push(parseCrontab(file, (await reader.read(file)) ?? ''));
   return jobs.flat();
 }
 
-function jobsIn(file: string, text: string): CronJob[] {
+function parseCrontab(file: string, text: string): CronJob[] {
   const variables = new Map<string, string>();
   return text.split('\n').flatMap((content, index) => {
     const [, name, value = ''] = /^(\w+)\s*=\s*["']?(.*?)["']?$/.exec(content.trim()) ?? [];

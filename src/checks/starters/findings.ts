@@ -13,7 +13,7 @@ import { describeStarter, toSwitchOff } from './advice.ts';
 import type { Limits } from './reader.ts';
 import { searchStarters, type Search } from './search.ts';
 
-export interface OtherStarters extends Search {
+interface OtherStarters extends Search {
   /** A disabled daemon that runs, although neither muster nor anything that it found has started it. */
   readonly unexplained: string | undefined;
 }
@@ -34,8 +34,8 @@ export async function findOtherStarters(node: NodeFacts, limits: Limits): Promis
 
 async function wasStartedByMuster(daemon: string, { files }: NodeFacts): Promise<boolean> {
   const bootId = (await files.read('/proc/sys/kernel/random/boot_id'))?.trim();
-  const ofThisBoot = { ...files, list: () => Promise.resolve([`${bootId ?? ''}.json`]) };
-  const boots = await readBoots({ files: ofThisBoot, folder: '/var/lib/muster/boots', notice: () => undefined });
+  const filesOfThisBoot = { ...files, list: () => Promise.resolve([`${bootId ?? ''}.json`]) };
+  const boots = await readBoots({ files: filesOfThisBoot, folder: '/var/lib/muster/boots', notice: () => undefined });
   return boots
     .flatMap(({ runs }) => runs)
     .flatMap(({ services }) => services)
@@ -50,18 +50,18 @@ export async function checkOtherStarters(node: NodeFacts, limits?: Limits): Prom
 /** `node` may be newer than the search, so that the remedies fit the node after `muster install`. */
 export async function describeOtherStarters(found: OtherStarters, node: NodeFacts): Promise<Finding[]> {
   const { starters, unexplained, failures } = found;
-  const takeOver = await toTakeOver(node);
-  const remedyOf = (last: string) =>
+  const takeOver = await adviseTakeover(node);
+  const buildRemedy = (last: string) =>
     clauses('check that all it waits for or sets up is a prerequisite', takeOver, `only then ${last}`);
 
   const findings = starters.map((starter): Finding => {
     const message = `${describeStarter(starter)}. That can happen before the prerequisites are met`;
-    return { code: 'autostart', severity: 'warning', message, remedy: remedyOf(toSwitchOff(starter)) };
+    return { code: 'autostart', severity: 'warning', message, remedy: buildRemedy(toSwitchOff(starter)) };
   });
 
   if (unexplained !== undefined) {
     const message = `${unexplained} runs although it was disabled, so something else may start it at boot, without waiting for the prerequisites. muster found no such line in units, their scripts, rc.local or cron`;
-    const remedy = `unless you started it by hand, look for a script, another host or configuration management that does; ${remedyOf('switch it off')}`;
+    const remedy = `unless you started it by hand, look for a script, another host or configuration management that does; ${buildRemedy('switch it off')}`;
     findings.push({ code: 'autostart', severity: 'note', message, remedy });
   }
 
@@ -74,7 +74,7 @@ export async function describeOtherStarters(found: OtherStarters, node: NodeFact
 }
 
 /** Returns the step without which the node would have nothing to start its cluster, once the script is off. */
-async function toTakeOver(node: NodeFacts): Promise<string | undefined> {
+async function adviseTakeover(node: NodeFacts): Promise<string | undefined> {
   const { config, files } = node;
   const commands: string[] = [];
   if ((await node.unit(bootUnit)).unitFileState !== 'enabled') commands.push('muster install');

@@ -32,7 +32,7 @@ export function pythonAsShell(text: string): string {
   return shell;
 }
 
-function nestingOf(token: string): number {
+function countNesting(token: string): number {
   return Number('([{'.includes(token)) - Number(')]}'.includes(token));
 }
 
@@ -42,7 +42,7 @@ function logicalLines(text: string): LogicalLine[] {
   let depth = 0;
   for (const [token] of text.matchAll(tokenPattern)) {
     line.lineBreaks += token.split('\n').length - 1;
-    depth += nestingOf(token);
+    depth += countNesting(token);
     if (!/^[#\\\n]/.test(token)) line.tokens.push(token);
     if (!token.startsWith('\n') || depth > 0) continue;
     line = { indent: token.length - 1, tokens: [], lineBreaks: 0 };
@@ -54,7 +54,7 @@ function logicalLines(text: string): LogicalLine[] {
 function translate(tokens: readonly string[], functions: ReadonlySet<string>): string {
   const [first = '', second = ''] = tokens;
   if (first === 'def') {
-    const parameters = argumentsIn(tokens.slice(3))
+    const parameters = splitArguments(tokens.slice(3))
       .filter(([name]) => name !== 'self')
       .map(([name = '', rest = ''], index) => (name === '*' ? `${rest}="$*"` : `${name}="$${index + 1}"`));
     return `${second}() { ${parameters.join(' ')}`;
@@ -62,25 +62,25 @@ function translate(tokens: readonly string[], functions: ReadonlySet<string>): s
 
   const calls = tokens.flatMap((name, index) => {
     if (tokens[index + 1] !== '(' || !/^[\w.]+$/.test(name)) return [];
-    const values = argumentsIn(tokens.slice(index + 2)).map(argument => `"${textOf(argument)}"`);
+    const values = splitArguments(tokens.slice(index + 2)).map(argument => `"${translateExpression(argument)}"`);
     const ownName = name.replace(/^(?!subprocess\.|os\.).*\./, '');
     if (functions.has(ownName)) return `${ownName} ${values.join(' ')}`;
     if (runsCommand.test(name)) return `eval ${values[0] ?? ''}`;
     return changesNothing.test(name) ? [] : `python:${name}`;
   });
   if (first === 'for')
-    return `_="${textOf(tokens.slice(3, tokens.indexOf(':')))}"; for ${second} in $_; do ${calls.join('; ')}`;
+    return `_="${translateExpression(tokens.slice(3, tokens.indexOf(':')))}"; for ${second} in $_; do ${calls.join('; ')}`;
   const isAssignment = ['=', ':'].includes(second) && tokens.includes('=');
-  if (isAssignment) calls.push(`${first}="${textOf(tokens.slice(tokens.indexOf('=')))}"`);
+  if (isAssignment) calls.push(`${first}="${translateExpression(tokens.slice(tokens.indexOf('=')))}"`);
   return calls.join('; ');
 }
 
 /** Splits the tokens after an opening bracket at their commas, up to the closing bracket. */
-function argumentsIn(tokens: readonly string[]): string[][] {
+function splitArguments(tokens: readonly string[]): string[][] {
   const all: string[][] = [[]];
   let depth = 0;
   for (const token of tokens) {
-    depth += nestingOf(token);
+    depth += countNesting(token);
     if (depth < 0) break;
     if (token === ',' && depth === 0) all.push([]);
     else all.at(-1)?.push(token);
@@ -89,12 +89,12 @@ function argumentsIn(tokens: readonly string[]): string[][] {
 }
 
 /** Joins the strings and variables of an expression, and fills them into each `%s` and `{}`. */
-function textOf(tokens: readonly string[]): string {
+function translateExpression(tokens: readonly string[]): string {
   const placeholder = /%s|\{\d?\}/;
   const isArgv = tokens[0] === '[';
   let text = '';
   for (const [index, token] of tokens.entries()) {
-    const value = valueOf(token, tokens[index + 1] === '(');
+    const value = translateToken(token, tokens[index + 1] === '(');
     if (value === undefined) continue;
     // No shell reads the items of a list, unless one follows `sh -c`.
     const word = isArgv && /[\s;&|]/.test(value) ? `'${value.replaceAll("'", '')}'` : value;
@@ -103,7 +103,7 @@ function textOf(tokens: readonly string[]): string {
   return text.trim().replaceAll(' .service', '.service');
 }
 
-function valueOf(token: string, isCalled: boolean): string | undefined {
+function translateToken(token: string, isCalled: boolean): string | undefined {
   const string = /^\w*("""|'''|"|')(.*)\1$/s.exec(token)?.[2];
   if (string !== undefined)
     return string

@@ -30,10 +30,13 @@ export function createReader(files: Files, { clock, signal }: Limits): Reader {
   // Each call that hangs may block a thread of Node.js, so the first one ends the search.
   let hangs = false;
 
-  async function attempt<Value>(path: string, ask: (path: string) => Promise<Value>): Promise<Value | undefined> {
+  async function accessWithTimeout<Value>(
+    path: string,
+    access: (path: string) => Promise<Value>,
+  ): Promise<Value | undefined> {
     if (hangs) return undefined;
     try {
-      const answer = await within(ask(path), timeout, clock, signal);
+      const answer = await within(access(path), timeout, clock, signal);
       if (answer !== timedOut) return answer;
       hangs = true;
       failures.add(`${path} gave no answer within ${formatDuration(timeout)}`);
@@ -44,10 +47,10 @@ export function createReader(files: Files, { clock, signal }: Limits): Reader {
     return undefined;
   }
 
-  function cached<Value>(ask: (path: string) => Promise<Value>): (path: string) => Promise<Value | undefined> {
+  function cached<Value>(access: (path: string) => Promise<Value>): (path: string) => Promise<Value | undefined> {
     const answers = new Map<string, Value | undefined>();
     return async path => {
-      if (!answers.has(path)) answers.set(path, await attempt(path, ask));
+      if (!answers.has(path)) answers.set(path, await accessWithTimeout(path, access));
       return answers.get(path);
     };
   }

@@ -65,7 +65,7 @@ export function searchStarters(node: NodeFacts, limits: Limits): Promise<Search>
     return {
       starters,
       bootUnits: new Set(boot.units.keys()),
-      triggeredUnits: triggeredUnitsOf(boot),
+      triggeredUnits: findTriggeredUnits(boot),
       failures: [...reader.failures],
     };
   });
@@ -76,7 +76,7 @@ function showsOtherPurpose({ daemon, stack }: Action): boolean {
   return daemon === undefined || stack[0]?.word === 'ExecStartPost';
 }
 
-function triggeredUnitsOf({ dependencies }: BootUnits): Set<string> {
+function findTriggeredUnits({ dependencies }: BootUnits): Set<string> {
   const below = Map.groupBy(dependencies, ({ from }) => from);
   const units = new Set(dependencies.flatMap(({ to, by }) => (by === 'trigger' ? to : [])));
   for (const unit of units) for (const { to } of below.get(unit) ?? []) units.add(to);
@@ -94,7 +94,7 @@ function unitEntries(boot: BootUnits, sources: TraceSources): Entry[] {
   const units = [...boot.units.values()].filter(({ name }) => !/^(rc[-.]|after-)local\.service$/.test(name));
   return units.map(unit => ({
     name: unit.name,
-    toDisable: () => (pullsInOthers(unit.name, boot, sources) ? [] : enablersOf(unit.name, boot)),
+    toDisable: () => (pullsInOthers(unit.name, boot, sources) ? [] : findUnitsToDisable(unit.name, boot)),
     mustKeepRunning: settingsOf(unit, 'Type').at(-1)?.value !== 'oneshot',
     trace: tracer => tracer.traceUnit(unit),
   }));
@@ -109,9 +109,11 @@ function pullsInOthers(name: string, { dependencies }: BootUnits, { unitPaths }:
 }
 
 /** Returns the unit itself or its timers, or nothing if the boot would start it even with those disabled. */
-function enablersOf(name: string, { dependencies }: BootUnits): string[] {
-  const pullersOf = (unit: string) => dependencies.filter(({ to }) => to === unit);
-  const links = pullersOf(name).flatMap(puller => (puller.by === 'trigger' ? pullersOf(puller.from) : puller));
+function findUnitsToDisable(name: string, { dependencies }: BootUnits): string[] {
+  const listDependents = (unit: string) => dependencies.filter(({ to }) => to === unit);
+  const links = listDependents(name).flatMap(puller =>
+    puller.by === 'trigger' ? listDependents(puller.from) : puller,
+  );
   return links.every(({ by }) => by === 'link') ? [...new Set(links.map(({ to }) => to))] : [];
 }
 

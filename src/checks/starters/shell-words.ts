@@ -36,7 +36,7 @@ export function assign(word: string, scope: Scope): void {
 
 /** Returns the scripts in the `$(…)` and the backticks of a word. */
 export function substitutionsIn(word: string, isQuoted = false): string[] {
-  return partsOf(word, isQuoted).flatMap(part => {
+  return splitParts(word, isQuoted).flatMap(part => {
     if (part.startsWith('"')) return substitutionsIn(part.slice(1, -1), true);
     return /^(?:\$\((?!\()|`)(.*).$/s.exec(part)?.[1] ?? [];
   });
@@ -47,7 +47,7 @@ function expandBraces(word: string): string[] {
   return list?.split(',').map(item => item + suffix) ?? [word];
 }
 
-function partsOf(word: string, isQuoted: boolean): string[] {
+function splitParts(word: string, isQuoted: boolean): string[] {
   const plain = isQuoted ? /\$(?:[a-z_]\w*|[\d@*#?])|[^$`"\\]+/iy : /\$(?:[a-z_]\w*|[\d@*#?])|[^$`"\\']+/iy;
   const parts: string[] = [];
   for (let start = 0; start < Math.min(word.length, maxLength);) {
@@ -61,19 +61,19 @@ function partsOf(word: string, isQuoted: boolean): string[] {
 
 function expand(word: string, scope: Scope, isQuoted: boolean): string {
   if (word.length > maxLength) return unknown;
-  const parts = partsOf(word, isQuoted).map(part => {
+  const parts = splitParts(word, isQuoted).map(part => {
     if (part.startsWith("'") && !isQuoted) return part.slice(1, -1);
     if (part.startsWith('"')) return expand(part.slice(1, -1), scope, true);
     if (part.startsWith('\\')) return part.slice(1).replace('\n', '');
     if (!/^[$`]./s.test(part)) return part;
-    const value = /^(\$\(|`)/.test(part) ? outputOf(part, scope) : valueOf(part, scope);
+    const value = /^(\$\(|`)/.test(part) ? guessSubstitution(part, scope) : expandVariable(part, scope);
     return isQuoted ? value : value.replaceAll(/\s+/g, separator);
   });
   return parts.join('').slice(0, maxLength);
 }
 
 /** Knows the two idioms by which scripts find a program, and their own folder. */
-function outputOf(substitution: string, { args: [script = ''] }: Scope): string {
+function guessSubstitution(substitution: string, { args: [script = ''] }: Scope): string {
   if (/dirname .*\$\{?(0|BASH_SOURCE)/.test(substitution)) return dirname(script);
   return /^\W+(?:which|command -v|type -[pP]) ([\w-]+)/.exec(substitution)?.[1] ?? unknown;
 }
@@ -83,7 +83,7 @@ function useDefault(name: string, modifier: string, value: string, { variables }
   return value;
 }
 
-function valueOf(reference: string, scope: Scope): string {
+function expandVariable(reference: string, scope: Scope): string {
   const [, name = '', modifier = ''] = /^\$\{?(\w+|[@*])(?:\[[@*]\])?(.*?)\}?$/s.exec(reference) ?? [];
   if (name === '@' || name === '*') return scope.args.slice(1).join(name === '@' ? separator : ' ');
 

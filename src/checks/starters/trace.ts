@@ -56,7 +56,7 @@ function newFrame(file: string, stack: readonly Place[], variables: Iterable<[st
   return { file, stack, syntax: 'shell', args: [file], variables: environment, functions: new Map() };
 }
 
-function pathIn({ variables }: Scope, ...parts: string[]): string {
+function resolveInScope({ variables }: Scope, ...parts: string[]): string {
   return resolve('/', variables.get('PWD') ?? '', ...parts.map(part => part.replace(/^~(?=\/|$)/, '/root')));
 }
 
@@ -72,7 +72,7 @@ export class Tracer {
   }
 
   async traceUnit(unit: SavedUnit, stack: readonly Place[] = []): Promise<void> {
-    const environment = await this.#environmentOf(unit);
+    const environment = await this.#readEnvironment(unit);
     for (const { file, line, key, value } of settingsOf(unit, 'ExecStartPre', 'ExecStart', 'ExecStartPost')) {
       const frame = newFrame(file, [...stack, { file, line, syntax: 'unit', word: key }], environment);
       const text = value.replace(/^[-:+!]*(?:@[-:+!]*(\S+)\s+\S+)?/, '$1').replaceAll('$$', '$');
@@ -89,7 +89,7 @@ export class Tracer {
     return this.#traceScript([path, 'start'], newFrame(path, []));
   }
 
-  async #environmentOf(unit: SavedUnit): Promise<ReadonlyMap<string, string>> {
+  async #readEnvironment(unit: SavedUnit): Promise<ReadonlyMap<string, string>> {
     const words = settingsOf(unit, 'Environment').flatMap(({ value }) => splitWords(value));
     const lines = expandWords(words, { variables: new Map(), args: [] });
     for (const { value } of settingsOf(unit, 'WorkingDirectory')) lines.push(`PWD=${value.replace(/^-/, '')}`);
@@ -173,15 +173,15 @@ export class Tracer {
         frame.args.splice(1, Number(args[0] ?? 1));
         return;
       case 'cd':
-        frame.variables.set('PWD', pathIn(frame, args.at(-1) ?? '~'));
+        frame.variables.set('PWD', resolveInScope(frame, args.at(-1) ?? '~'));
         return;
       case 'eval':
         return this.#traceText(args.join(' '), frame);
       case '.':
       case 'source':
-        return this.#traceSourced(pathIn(frame, args[0] ?? ''), frame);
+        return this.#traceSourced(resolveInScope(frame, args[0] ?? ''), frame);
       case 'run-parts':
-        return this.#traceParts(pathIn(frame, args.at(-1) ?? ''), frame);
+        return this.#traceParts(resolveInScope(frame, args.at(-1) ?? ''), frame);
       default:
         return this.#traceProgram(argv, frame);
     }
@@ -241,7 +241,7 @@ export class Tracer {
   }
 
   async #traceScript([program = '', ...args]: readonly string[], caller: Frame, interpreter?: string): Promise<void> {
-    const file = interpreter === undefined ? await this.#findProgram(program, caller) : pathIn(caller, program);
+    const file = interpreter === undefined ? await this.#findProgram(program, caller) : resolveInScope(caller, program);
     const text = file && (await this.#sources.reader.read(file));
     if (!file || !text) {
       this.#record(caller);
@@ -265,7 +265,7 @@ export class Tracer {
     if (!/^[^\ufffd\n:]{1,255}$/.test(program)) return undefined;
     const folders = program.includes('/') ? [''] : (frame.variables.get('PATH') ?? '').split(':');
     for (const folder of folders) {
-      const path = await this.#sources.reader.executable(pathIn(frame, folder, program));
+      const path = await this.#sources.reader.executable(resolveInScope(frame, folder, program));
       if (path !== undefined) return path;
     }
     return undefined;

@@ -31,15 +31,15 @@ const noStart = { ...ofCluster, effect: 'corosync does not start, so this node c
  * Searches the log of corosync for `pattern`, and then muster's own failure message, which may quote the output of
  * `corosync -t`.
  */
-function corosyncSays(pattern: RegExp): Find {
+function matchCorosyncOutput(pattern: RegExp): Find {
   return anyOf(logged(corosync, pattern), ({ reason }) => lastMatch([reason], pattern));
 }
 
-function eitherLogged(pattern: RegExp): Find {
+function matchEitherLog(pattern: RegExp): Find {
   return anyOf(logged(corosync, pattern), logged(pacemaker, pattern));
 }
 
-const isSilent: Find = evidence => {
+const toolsTimedOut: Find = evidence => {
   const tools = ['corosync-quorumtool', 'corosync-cfgtool'].map(tool => outputOf(evidence, tool));
   if (!tools.every(tool => tool && evidence.silent?.includes(tool.command))) return undefined;
   return { seen: `corosync-quorumtool and corosync-cfgtool: ${tools[0]?.problem}` };
@@ -57,23 +57,23 @@ export const corosyncCauses = causes(noStart, {
     message: 'the cluster key {file} is missing',
     remedy:
       'copy /etc/corosync/authkey from a working node (owner root, mode 0400); for a new cluster, create it on one node: corosync-keygen; copy it to the others',
-    find: corosyncSays(/Could not open (?<file>\S*authkey\S*): No such file/),
+    find: matchCorosyncOutput(/Could not open (?<file>\S*authkey\S*): No such file/),
   },
   'authkey-invalid': {
     message: 'the cluster key is too short or damaged',
     remedy: 'copy /etc/corosync/authkey again from a working node (owner root, mode 0400)',
-    find: corosyncSays(/Could only read \d+ bits of |Could not read from \S*authkey|Invalid (?:auth)?key/),
+    find: matchCorosyncOutput(/Could only read \d+ bits of |Could not read from \S*authkey|Invalid (?:auth)?key/),
   },
   'corosync-config-missing': {
     message: '{file} is missing',
     remedy: getCorosyncConf,
-    find: corosyncSays(/Can't read file (?<file>[^\s:]*corosync\.conf[^\s:]*)(?:: | reason = \()No such file/),
+    find: matchCorosyncOutput(/Can't read file (?<file>[^\s:]*corosync\.conf[^\s:]*)(?:: | reason = \()No such file/),
   },
   'nodelist-missing': {
     message: 'corosync.conf has no nodelist, which corosync 3 needs',
     remedy:
       'add a nodelist with the name and the ring addresses of each node to /etc/corosync/corosync.conf, and copy the file to all nodes: man corosync.conf',
-    find: corosyncSays(/because it has no nodelist/),
+    find: matchCorosyncOutput(/because it has no nodelist/),
   },
   'ring-loopback': {
     message: 'the ring name of this node resolves to a loopback address',
@@ -87,7 +87,7 @@ export const corosyncCauses = causes(noStart, {
     remedy:
       'compare the addresses: ip -brief address; grep ring /etc/corosync/corosync.conf; configure the missing one, or correct the file on all nodes',
     find: anyOf(
-      corosyncSays(
+      matchCorosyncOutput(
         /No valid name found for local host|knet_link_set_config failed: Cannot assign requested address|ip addresses are now bound to localhost/,
       ),
       endsFor('no-ring-address'),
@@ -98,36 +98,36 @@ export const corosyncCauses = causes(noStart, {
     effect: 'corosync starts only if it can resolve the names of all nodes, including its peers',
     remedy:
       'test the name: getent ahosts {address}; check the name servers, and that this file can be read: ls -lL /etc/hosts; add the name to /etc/hosts on all nodes, or use IP addresses in corosync.conf',
-    find: corosyncSays(/failed to parse (?:node|bindnet) address '(?<address>[^']+)'/),
+    find: matchCorosyncOutput(/failed to parse (?:node|bindnet) address '(?<address>[^']+)'/),
   },
   'ring-families-differ': {
     message: 'some ring names resolve to IPv6 addresses and others to IPv4 addresses',
     effect:
       'corosync takes the IPv6 address of a name first, and starts only if all nodes of a ring have the same family',
     remedy: chooseIpVersion,
-    find: corosyncSays(/Nodes for link \d+ have different IP families/),
+    find: matchCorosyncOutput(/Nodes for link \d+ have different IP families/),
   },
   'nodeid-twice': {
     message: 'corosync.conf gives the node ID {id} to two nodes',
     remedy: 'give each node in nodelist its own nodeid in /etc/corosync/corosync.conf, and copy the file to all nodes',
-    find: corosyncSays(/Nodeid (?<id>\d+) appears twice/),
+    find: matchCorosyncOutput(/Nodeid (?<id>\d+) appears twice/),
   },
   'nodeid-missing': {
     message: 'corosync.conf has no node ID for this node',
     remedy: 'add a nodeid for each node in nodelist in /etc/corosync/corosync.conf, and copy the file to all nodes',
-    find: corosyncSays(/requires an explicit nodeid/),
+    find: matchCorosyncOutput(/requires an explicit nodeid/),
   },
   'corosync-config-invalid': {
     message: 'corosync cannot read its configuration',
     remedy: 'find the error: corosync -t; correct /etc/corosync/corosync.conf, or copy it from a working node',
-    find: corosyncSays(/parse(?:r)? error|parse error in config/),
+    find: matchCorosyncOutput(/parse(?:r)? error|parse error in config/),
   },
   'quorum-options-refused': {
     message: `the quorum section of corosync.conf is not valid; ${logLeads.corosync}{reason}`,
     effect: 'corosync exits at startup because of these options, which corosync -t does not check',
     remedy:
       'find the options that exclude each other: man votequorum; correct the section on all nodes. With a quorum device, remove two_node',
-    find: corosyncSays(
+    find: matchCorosyncOutput(
       /engine 'corosync_quorum' failed to load for reason '(?:configuration error: )?(?<reason>[^']*?)!?'/,
     ),
   },
@@ -136,7 +136,7 @@ export const corosyncCauses = causes(noStart, {
     effect:
       'corosync exits when it meets a node with another version. The configuration was changed while this node was away',
     remedy: 'copy /etc/corosync/corosync.conf from a working node',
-    find: corosyncSays(/config version \((?<other>\d+)\) is different than my config version \((?<own>\d+)\)/),
+    find: matchCorosyncOutput(/config version \((?<other>\d+)\) is different than my config version \((?<own>\d+)\)/),
   },
   'crypto-module-missing': {
     message: 'corosync cannot load its encryption module',
@@ -164,14 +164,14 @@ export const corosyncCauses = causes(noStart, {
     message: '/dev/shm is full or too small',
     effect: 'programs need space there to talk to corosync and pacemaker, so nothing can join or query the cluster',
     remedy: 'free some space: df -h /dev/shm; ls -lS /dev/shm; a container needs at least 64 MB (--shm-size)',
-    find: eitherLogged(/\/dev\/shm\/\S+: No space left on device/),
+    find: matchEitherLog(/\/dev\/shm\/\S+: No space left on device/),
   },
   'disk-full': {
     message: 'the disk that holds {path} is full',
     effect: 'corosync and pacemaker must save their state before they can join the cluster',
     remedy:
       'check space and inodes: df -h {path}; df -i {path}; see what fills it: du -xah $(stat -c %m {path}) | sort -h | tail -20; free some space; if the journal is on that disk: journalctl --vacuum-size=200M',
-    find: eitherLogged(/(?<path>\/var\/\w+\/\w+)\S*: No space left on device/),
+    find: matchEitherLog(/(?<path>\/var\/\w+\/\w+)\S*: No space left on device/),
   },
   'disk-read-only': {
     message: 'the file system of {path} is read-only',
@@ -179,7 +179,7 @@ export const corosyncCauses = causes(noStart, {
       'corosync and pacemaker must save their state before they can join the cluster. A failing disk often becomes read-only',
     remedy:
       'find the reason: dmesg | grep -i -e error -e remount; findmnt -T {path}; repair the disk and remount it: mount -o remount,rw MOUNTPOINT',
-    find: eitherLogged(/(?<path>\/var\/\w+\/\w+)\S*: Read-only file system/),
+    find: matchEitherLog(/(?<path>\/var\/\w+\/\w+)\S*: Read-only file system/),
   },
   'ring-never-forms': {
     message: 'corosync hears its peers, but the network loses its larger packets, so no membership forms',
@@ -187,13 +187,13 @@ export const corosyncCauses = causes(noStart, {
       'corosync answers no program until it has a membership. A switch port without jumbo frames has this effect, and so has a firewall on this node',
     remedy: `${compareMtu}; for jumbo frames, also try: ping -M do -s 8972 ADDRESS; if all sizes pass, check the firewall of this node (UDP 5405-5412)`,
     rerun: 'up',
-    find: when(isSilent, logged(corosync, /totem is continuously in gather state/i)),
+    find: when(toolsTimedOut, logged(corosync, /totem is continuously in gather state/i)),
   },
   'corosync-hangs': {
     message: 'corosync is running but does not answer',
     effect: 'it is stopped or gets no CPU time, so its peers consider this node dead and may fence it',
     remedy: resumeOrFindLoad('-C corosync'),
-    find: isSilent,
+    find: toolsTimedOut,
   },
   'quorum-provider-missing': {
     message: 'corosync runs without votequorum',
@@ -208,14 +208,14 @@ export const corosyncCauses = causes(noStart, {
 
 // The remaining causes explain why this node and its peers do not form one cluster.
 
-const notTogether = anyOf(endsWithoutQuorum, endsFor('pending', 'no-dc', 'offline', 'unclean'));
+const noCommonCluster = anyOf(endsWithoutQuorum, endsFor('pending', 'no-dc', 'offline', 'unclean'));
 
 /**
  * Matches corosync's warning that it got no CPU time. That can be harmless, so it counts only if corosync failed or the
  * nodes formed no cluster.
  */
 const starved = when(
-  evidence => evidence.culprit === corosync || notTogether(evidence),
+  evidence => evidence.culprit === corosync || noCommonCluster(evidence),
   logged(corosync, /main process was not scheduled .* for [\d.]+ ms/),
 );
 
@@ -247,7 +247,7 @@ export const keyCauses = causes(ofCluster, {
     effect: 'small keep-alive packets arrive and data does not, so the nodes join and drop out again',
     remedy: compareMtu,
     rerun: 'none',
-    find: when(notTogether, logged(corosync, /pmtud: Invalid MTU detected for host: \d+ link: \d+ mtu: \d+/)),
+    find: when(noCommonCluster, logged(corosync, /pmtud: Invalid MTU detected for host: \d+ link: \d+ mtu: \d+/)),
   },
 });
 
@@ -261,7 +261,7 @@ export const quorumCauses = causes(ofCluster, {
     effect: 'corosync is running but cannot reach its peers',
     remedy:
       'find out what removed it: ip -brief address; journalctl -b -u NetworkManager -u systemd-networkd | tail -30; configure {address} again',
-    find: when(notTogether, lostAddress),
+    find: when(noCommonCluster, matchLostAddress),
   },
   'ring-no-carrier': {
     message: 'no ring is connected, because {carrier}',
@@ -269,7 +269,7 @@ export const quorumCauses = causes(ofCluster, {
     remedy:
       'check the cable, the switch port or the lower interface: ip -brief link; if the cable leads straight to a peer, start that node; this node then joins by itself; if a peer is gone for good: muster explain peer-silent',
     rerun: 'none',
-    find: when(endsWithoutQuorum, unless(peerConnected, noCarrier)),
+    find: when(endsWithoutQuorum, unless(peerConnected, matchNoCarrier)),
   },
   'waiting-for-peers': {
     message: 'this node waits until it has seen all other nodes once (wait_for_all)',
@@ -313,11 +313,11 @@ export const quorumCauses = causes(ofCluster, {
   },
 });
 
-function noCarrier({ missingCarrier: reason }: Collected): ReturnType<Find> {
+function matchNoCarrier({ missingCarrier: reason }: Collected): ReturnType<Find> {
   return reason === undefined ? undefined : { seen: `ip address: ${reason}`, values: { carrier: reason } };
 }
 
-function lostAddress(evidence: Evidence): ReturnType<Find> {
+function matchLostAddress(evidence: Evidence): ReturnType<Find> {
   const links = outputOf(evidence, 'corosync-cfgtool')?.lines ?? [];
   // muster can check whether this node has lost its ring address only with the transport knet. With udp and udpu,
   // corosync-cfgtool shows a peer's address instead. It prints the transport since corosync 3.1.1.

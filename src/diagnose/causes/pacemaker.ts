@@ -37,9 +37,9 @@ const endMisnamed = `a misnamed pacemaker cannot stop, so kill it if it runs no 
 const fixPacemakerError =
   'find the error and fix it: grep -e error -e crit -e fatal /var/log/pacemaker/pacemaker.log | tail -30';
 
-const pacemakerSays = (pattern: RegExp): Find => logged(pacemaker, pattern);
+const matchPacemakerLog = (pattern: RegExp): Find => logged(pacemaker, pattern);
 
-function exited(unit: string, status: number, note = ''): Find {
+function matchExitStatus(unit: string, status: number, note = ''): Find {
   return culpritIs(
     candidate => candidate.unit === unit && candidate.exitStatus === status && `exited with status ${status}${note}`,
   );
@@ -57,12 +57,12 @@ export const pacemakerFileCauses = causes(notOnline, {
     // while that user is missing.
     remedy:
       'check the user: getent passwd hacluster; if it should come from a directory service, repair that service; otherwise create it: groupadd -rf haclient && useradd -r -g haclient -s /sbin/nologin hacluster && chown -R hacluster:haclient /var/lib/pacemaker /var/log/pacemaker',
-    find: anyOf(pacemakerSays(/Cluster user \S+ does not exist/), exited(pacemaker, 67, ' (no user)')),
+    find: anyOf(matchPacemakerLog(/Cluster user \S+ does not exist/), matchExitStatus(pacemaker, 67, ' (no user)')),
   },
   'cib-permissions': {
     message: 'pacemaker is not allowed to read its configuration (CIB)',
     remedy: `restore the owner and mode: chown -R hacluster:haclient ${cib} && chmod 600 ${cib}/cib.xml`,
-    find: pacemakerSays(
+    find: matchPacemakerLog(
       /\/cib(?:\/cib\.xml(?:\.sig)?)? must be owned and writable|\/cib\/cib\.xml: .*Permission denied/,
     ),
   },
@@ -70,7 +70,7 @@ export const pacemakerFileCauses = causes(notOnline, {
     message: 'the cluster configuration (CIB) is invalid or needs a newer pacemaker',
     effect: 'pacemaker shuts down, stops corosync as well, and stays down',
     remedy: `compare the versions on all nodes: pacemakerd --version; install the version of the others here; if they are the same, find the error: crm_verify -V --xml-file ${cib}/cib.xml; correct the file and remove its old checksum: rm -f ${cib}/cib.xml.sig`,
-    find: pacemakerSays(
+    find: matchPacemakerLog(
       /does not conform to the configured schema|CIB does not validate with |Cannot validate CIB with .*validate-with/,
     ),
   },
@@ -81,7 +81,7 @@ export const pacemakerFileCauses = causes(notOnline, {
     remedy: `move the copy away: systemctl stop pacemaker corosync && mv ${cib}/cib* $(mktemp -d /root/cib.XXXXXX); this node gets a new one from its peers; if it has none, restore a backup: install -o hacluster -g haclient -m 600 BACKUP ${cib}/cib.xml`,
     // The pattern leaves out `Primary configuration corrupt or unusable`, because pacemaker also logs that on a new
     // node that has no cib.xml yet.
-    find: pacemakerSays(
+    find: matchPacemakerLog(
       /cib\.xml(?: is corrupt|:\d+: parser error)|Cluster configuration file \S+ is corrupt|Archiv(?:ing|ed) unusable file \S+|Archived \S+ and \S+ in \S+ after digest mismatch|assert(?:ion)? at cib_ops/,
     ),
   },
@@ -97,20 +97,20 @@ export const pacemakerCauses = causes(notOnline, {
     effect: 'pacemaker shuts down, stops corosync as well, and stays down until an administrator has checked the node',
     remedy:
       'find out on another node when and why: stonith_admin --history "*"; if this node was back before its fencing was confirmed, set `rejoin: { pause: 60s }` in the prerequisites file to prevent that; check that this node is healthy and may rejoin',
-    find: pacemakerSays(/allegedly just fenced by .+ for \S+/),
+    find: matchPacemakerLog(/allegedly just fenced by .+ for \S+/),
   },
   'subdaemon-missing': {
     message: "one of pacemaker's daemons cannot be executed",
     effect: 'pacemaker gives up and stops corosync as well',
     remedy:
       'find out what happened to its files: ls -l /usr/lib*/pacemaker /usr/libexec/pacemaker; reinstall pacemaker',
-    find: pacemakerSays(/Could not execute (?:subdaemon |\/\S*\/)pacemaker-\w+: /),
+    find: matchPacemakerLog(/Could not execute (?:subdaemon |\/\S*\/)pacemaker-\w+: /),
   },
   'version-refused': {
     message: 'the DC does not let this node join',
     effect: 'its pacemaker is probably older than that of all members. It shuts down and stays down',
     remedy: 'compare on all nodes: pacemakerd --version; install the version of the others here',
-    find: pacemakerSays(
+    find: matchPacemakerLog(
       /cluster join with leader \S+ failed|Local feature set \(\S+\) is incompatible with DC's \(\S+\)/,
     ),
   },
@@ -118,7 +118,7 @@ export const pacemakerCauses = causes(notOnline, {
     message: '{daemon} exits again and again',
     effect: 'pacemaker restarts it until it gives up, so this node never joins or soon leaves again',
     remedy: fixPacemakerError,
-    find: pacemakerSays(
+    find: matchPacemakerLog(
       /(?:Subdaemon (?=\S+ exceeded maximum respawn count)|respawn count exceeded by )(?<daemon>pacemaker-\w+)/,
     ),
   },
@@ -128,9 +128,9 @@ export const pacemakerCauses = causes(notOnline, {
       'one of its daemons failed in a way that a restart cannot fix. systemd counts this as a success, and corosync stops too',
     remedy: fixPacemakerError,
     find: anyOf(
-      pacemakerSays(/staying down after fatal error|Inhibiting respawn|had fatal failure/),
+      matchPacemakerLog(/staying down after fatal error|Inhibiting respawn|had fatal failure/),
       endsFor('ended-for-good'),
-      exited(pacemaker, 100),
+      matchExitStatus(pacemaker, 100),
     ),
   },
   'corosync-lost': {
@@ -138,7 +138,7 @@ export const pacemakerCauses = causes(notOnline, {
     remedy: fixErrorIn(corosync),
     find: unless(
       isActive(corosync),
-      pacemakerSays(/Lost connection to cluster layer|Could not connect to Corosync|Lost connection to Corosync/),
+      matchPacemakerLog(/Lost connection to cluster layer|Could not connect to Corosync|Lost connection to Corosync/),
     ),
   },
   'controller-restarted': {
@@ -146,7 +146,7 @@ export const pacemakerCauses = causes(notOnline, {
     effect: 'this node has to join again after each restart, and it was not back in time',
     remedy:
       'find out why it exited: grep -e error -e crit -e terminated /var/log/pacemaker/pacemaker.log | tail -30; if it happens again, check the cluster: crm_mon -1',
-    find: pacemakerSays(
+    find: matchPacemakerLog(
       /(?<daemon>pacemaker-\w+)\[\d+\] (?:terminated with signal|dumped core|exited with status (?!102))/,
     ),
   },
@@ -155,8 +155,8 @@ export const pacemakerCauses = causes(notOnline, {
     effect: 'with SBD_SYNC_RESOURCE_STARTUP, sbd must tell pacemaker to continue. It does not if it is down or too old',
     remedy: `check sbd: systemctl status sbd.service; if it runs, update it, or set SBD_SYNC_RESOURCE_STARTUP=no in /etc/sysconfig/sbd (Debian: /etc/default/sbd); pacemaker cannot stop without sbd either, so kill it if it still has no daemons: pgrep ^pacemaker- || (${killPacemaker})`,
     find: unless(
-      pacemakerSays(/Received startup-trigger from SBD/),
-      pacemakerSays(/Waiting for startup-trigger from SBD/),
+      matchPacemakerLog(/Received startup-trigger from SBD/),
+      matchPacemakerLog(/Waiting for startup-trigger from SBD/),
     ),
   },
   'controller-stuck': {
@@ -167,7 +167,7 @@ export const pacemakerCauses = causes(notOnline, {
       // line if the start failed over quorum, fencing or joining.
       unless(
         anyOf(endsWithoutQuorum, endsFor('unclean', 'pending', 'no-dc')),
-        pacemakerSays(/pacemaker-\w+\[\d+\] is unresponsive to ipc/i),
+        matchPacemakerLog(/pacemaker-\w+\[\d+\] is unresponsive to ipc/i),
       ),
       // If crm_mon still lists no nodes, the daemon pacemaker-controld hangs, because a working one lists them two
       // seconds after its start.
@@ -189,7 +189,7 @@ export const pacemakerCauses = causes(notOnline, {
     rerun: 'up',
     // Pacemaker 3 lists a renamed node under its new name, but as offline, because the cluster's coordinator (DC) does
     // not let it join.
-    find: anyOf(endsFor('not-listed'), when(endsFor('offline'), pacemakerSays(/Could not obtain a node name for/))),
+    find: anyOf(endsFor('not-listed'), when(endsFor('offline'), matchPacemakerLog(/Could not obtain a node name for/))),
   },
   // This comes after `node-unknown`, because a node that the DC does not let in also shows no DC at times.
   'no-dc-yet': {
@@ -258,7 +258,7 @@ export const pacemakerRemoteCauses = causes(staysDown, {
       anyOf(
         logged(remote, /Cannot (?:bind to|listen on)|Failed to create (?:TLS listener|.*IPC server)/),
         endsFor('ended-for-good'),
-        exited(remote, 100),
+        matchExitStatus(remote, 100),
       ),
     ),
   },

@@ -29,7 +29,7 @@ export const companionCauses = causes(withoutSbd, {
     message: 'sbd cannot open its watchdog',
     remedy:
       'check the watchdog and what uses it: ls -l /dev/watchdog*; fuser -v /dev/watchdog*; correct SBD_WATCHDOG_DEV, or load the driver (softdog only if there is no hardware watchdog)',
-    find: sbdSays(
+    find: matchSbdLog(
       /Cannot open watchdog device|isn't a valid watchdog-device|No watchdog device|watchdog device .*(?:busy|not exist)/i,
     ),
   },
@@ -38,48 +38,48 @@ export const companionCauses = causes(withoutSbd, {
     effect: 'with SBD_STARTMODE=clean, sbd keeps a fenced node out until an administrator clears the message',
     remedy:
       'find out on another node why this one was fenced: stonith_admin --history "*"; if it may rejoin: sbd -d DEVICE message LOCAL clear',
-    find: sbdSays(foundFencingMessage),
+    find: matchSbdLog(foundFencingMessage),
   },
   'sbd-device': {
     message: 'sbd cannot open its device',
     remedy:
       'check whether the disk is there: grep SBD_DEVICE /etc/default/sbd /etc/sysconfig/sbd; sbd -d DEVICE dump; connect the disk or correct SBD_DEVICE; if the disk appears late at boot, add a `device` prerequisite for it',
     find: anyOf(
-      sbdSays(
+      matchSbdLog(
         /Opening device \S+ failed|device \S+ .*(?:not exist|No such)|Failed to (?:open|read header from) \S+\. Trying|header .* on \S+ (?:is )?(?:invalid|unreadable)/i,
       ),
-      sbdSays(/No devices were available at start-up|Failed to read header/i),
+      matchSbdLog(/No devices were available at start-up|Failed to read header/i),
     ),
   },
   'sbd-start-timeout': {
     message: 'sbd took longer to start than systemd allows',
     remedy: 'if SBD_DELAY_START is set, raise TimeoutStartSec= to at least 1.2 times the delay: systemctl edit {unit}',
-    find: inState(sbds, 'result', 'timeout'),
+    find: matchUnitState(sbds, 'result', 'timeout'),
   },
   'sbd-failed': {
     message: 'sbd did not start',
     remedy: findError,
-    find: inState(sbds, 'activeState', 'failed'),
+    find: matchUnitState(sbds, 'activeState', 'failed'),
   },
   'qdevice-not-configured': {
     message: 'corosync-qdevice should start, but corosync.conf has no quorum device',
     effect: 'corosync-qdevice exits at once, and services ordered after it do not start',
     remedy: `remove corosync-qdevice from services: in the prerequisites file, or ${addQuorumDevice}`,
-    find: qdeviceSays(/Can't read quorum\.device\.model/),
+    find: matchQdeviceLog(/Can't read quorum\.device\.model/),
   },
   'qdevice-certificates': {
     message: 'corosync-qdevice cannot read the certificates for its quorum device',
     effect:
       'corosync-qdevice exits without them and its vote is missing. They are needed unless corosync.conf sets tls to off',
     remedy: `copy the folder /etc/corosync/qdevice/net/nssdb from a working node; if no node has it, ${renewQuorumDevice}`,
-    find: qdeviceSays(/Can't init nss|NSS error \(-?\d+\)/i),
+    find: matchQdeviceLog(/Can't init nss|NSS error \(-?\d+\)/i),
   },
   'qdevice-unreachable': {
     message: 'corosync-qdevice cannot reach its server',
     effect: 'the vote of the quorum device is missing, so this part of the cluster may lack quorum',
     remedy:
       'test the connection: corosync-qdevice-tool -s; nc -vz HOST 5403; on that host, check the firewall and the server: systemctl status corosync-qnetd',
-    find: qdeviceSays(/Can't connect to qnetd|Unhandled error when connecting|Connect timeout|host\. *\(-?\d+\)/i),
+    find: matchQdeviceLog(/Can't connect to qnetd|Unhandled error when connecting|Connect timeout|host\. *\(-?\d+\)/i),
   },
   'dlm-module-missing': {
     message: 'the kernel module dlm is missing',
@@ -94,7 +94,7 @@ export const companionCauses = causes(withoutSbd, {
  * Searches the log of sbd for `pattern`, but only if sbd is not active. Errors from its start do not matter once it
  * runs.
  */
-function sbdSays(pattern: RegExp): Find {
+function matchSbdLog(pattern: RegExp): Find {
   return anyOf(...sbds.map(sbd => unless(isActive(sbd), logged(sbd, pattern))));
 }
 
@@ -102,11 +102,11 @@ function sbdSays(pattern: RegExp): Find {
  * Searches the log of corosync-qdevice for `pattern`. Its errors only cost a vote, so they count only if this node
  * lacks quorum or that service itself failed.
  */
-function qdeviceSays(pattern: RegExp): Find {
+function matchQdeviceLog(pattern: RegExp): Find {
   return when(evidence => evidence.culprit === qdevice || endsWithoutQuorum(evidence), logged(qdevice, pattern));
 }
 
-function inState(names: readonly string[], field: 'result' | 'activeState', value: string): Find {
+function matchUnitState(names: readonly string[], field: 'result' | 'activeState', value: string): Find {
   return ({ units }) => {
     const found = units.find(candidate => names.includes(candidate.unit) && candidate[field] === value);
     return found && { seen: `${found.unit} ${factOf(found)}`, values: { unit: found.unit } };
@@ -162,7 +162,7 @@ export const pcsdCauses = causes(withoutPcsd, {
   'pcsd-ruby-failed': {
     message: 'pcsd-ruby.service did not start, and pcsd needs it',
     remedy: fixErrorIn(ruby),
-    find: inState([ruby], 'activeState', 'failed'),
+    find: matchUnitState([ruby], 'activeState', 'failed'),
   },
 });
 
@@ -196,7 +196,7 @@ const denied: Find = ({ culprit, units, outputs }) => {
   return lastMatch(log, new RegExp(`(?:apparmor="DENIED"|avc: +denied).*\\bcomm="\\(?${name}\\)?"`), 'kernel: ');
 };
 
-function isDownFor(code: DownCode): Find {
+function matchDownCode(code: DownCode): Find {
   return culpritIs(unit => {
     if (isUp(unit)) return false;
     const found = whyNotLoaded(unit.unit, unit) ?? whyDown(unit.unit, unit);
@@ -205,43 +205,46 @@ function isDownFor(code: DownCode): Find {
 }
 
 /** Builds the entry for a cause that systemd itself reports. Its texts come from src/systemd/failures.ts. */
-function ofSystemd(code: DownCode, own?: Partial<Cause>): Record<string, Pick<Cause, 'message' | 'remedy' | 'find'>> {
+function defineSystemdCause(
+  code: DownCode,
+  own?: Partial<Cause>,
+): Record<string, Pick<Cause, 'message' | 'remedy' | 'find'>> {
   return {
-    [code]: { message: `{unit} ${downs[code].fact}`, remedy: downs[code].remedy, find: isDownFor(code), ...own },
+    [code]: { message: `{unit} ${downs[code].fact}`, remedy: downs[code].remedy, find: matchDownCode(code), ...own },
   };
 }
 
 export const systemdCauses = causes(notUp, {
-  ...ofSystemd('unit-masked', {
+  ...defineSystemdCause('unit-masked', {
     effect: 'systemd refuses to start a masked unit',
     // The remedy mentions --runtime, because a plain `systemctl unmask` leaves a mask in /run in place and reports no
     // error.
     remedy:
       'find out who masked it and why; to unmask it (add --runtime if it is masked in /run): systemctl unmask {unit}',
   }),
-  ...ofSystemd('unit-missing'),
-  ...ofSystemd('out-of-memory'),
+  ...defineSystemdCause('unit-missing'),
+  ...defineSystemdCause('out-of-memory'),
   'access-denied': {
     message: 'AppArmor or SELinux denied {unit} access to something',
     remedy:
       'find out what: journalctl -k -b | grep -e DENIED -e avc; with auditd: ausearch -m AVC -ts boot; allow it in the profile (aa-logprof, audit2allow), or set only that profile to complain',
     find: denied,
   },
-  ...ofSystemd('program-missing'),
+  ...defineSystemdCause('program-missing'),
   'library-missing': {
     message: 'a library that {unit} needs is missing',
     remedy:
       'find the library: ldd $(systemctl show --value -p ExecStart {unit} | grep -o "path=[^ ;]*" | cut -d= -f2) | grep "not found"; finish an interrupted upgrade, or reinstall the package',
     find: culpritIs(({ exitStatus }) => exitStatus === 127 && 'exited with status 127 (before it could say anything)'),
   },
-  ...ofSystemd('environment-file-missing'),
-  ...ofSystemd('unit-set-up-failed'),
-  ...ofSystemd('start-command-failed'),
-  ...ofSystemd('start-limit', {
+  ...defineSystemdCause('environment-file-missing'),
+  ...defineSystemdCause('unit-set-up-failed'),
+  ...defineSystemdCause('start-command-failed'),
+  ...defineSystemdCause('start-limit', {
     effect: 'systemd refuses to start it again until the limit is reset, even if it would work now',
-    find: anyOf(isDownFor('start-limit'), hitStartLimit),
+    find: anyOf(matchDownCode('start-limit'), hitStartLimit),
   }),
-  ...ofSystemd('start-timeout'),
-  ...ofSystemd('crashed'),
-  ...ofSystemd('killed'),
+  ...defineSystemdCause('start-timeout'),
+  ...defineSystemdCause('crashed'),
+  ...defineSystemdCause('killed'),
 });

@@ -10,7 +10,7 @@ import type { Ports } from '../../ports.ts';
 import type { UnitState } from '../../systemd/systemd.ts';
 
 /** The first line is a digest of the inputs and of the states of the needed units. The others name these units. */
-export const cachePath = `${runFolder}/needs`;
+const cachePath = `${runFolder}/needs`;
 
 /** systemd makes its generator folder anew at each reload, so that stands for all unit files. */
 const inputPaths = [cibPath, fstabPath, '/run/systemd/generator'];
@@ -22,18 +22,18 @@ export async function readInputs({ prerequisites }: Config, { files, clock }: Po
   return JSON.stringify([changes, prerequisites, Math.floor(clock.now() / lifetime)]);
 }
 
-export async function isStillSound(inputs: string, { files, systemd }: Ports): Promise<boolean> {
+export async function isStillSound(cacheKey: string, { files, systemd }: Ports): Promise<boolean> {
   const [digest, ...units] = ((await files.read(cachePath)) ?? '').split('\n');
-  return digest === digestOf(inputs, await systemd.list(units));
+  return digest === computeDigest(cacheKey, await systemd.list(units));
 }
 
-export async function rememberSound(inputs: string, units: readonly UnitState[], { files }: Ports): Promise<void> {
+export async function rememberSound(cacheKey: string, units: readonly UnitState[], { files }: Ports): Promise<void> {
   // A full /run only costs the next check some time.
   await files
-    .write(cachePath, [digestOf(inputs, units), ...units.map(({ id }) => id)].join('\n'), 0o600)
+    .write(cachePath, [computeDigest(cacheKey, units), ...units.map(({ id }) => id)].join('\n'), 0o600)
     .catch(logError);
 }
 
-function digestOf(inputs: string, units: readonly UnitState[]): string {
-  return hash('sha256', inputs + units.map(({ activeState }) => activeState).join());
+function computeDigest(cacheKey: string, units: readonly UnitState[]): string {
+  return hash('sha256', cacheKey + units.map(({ activeState }) => activeState).join());
 }

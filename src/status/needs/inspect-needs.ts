@@ -22,41 +22,41 @@ const timeoutMs: Milliseconds = 8000;
 
 const subject = 'what the resources need';
 
-interface Inspection {
+interface CheckContext {
   readonly ports: Ports;
   readonly signal: AbortSignal;
 }
 
-interface NeedsView {
+interface NeedsResult {
   readonly obstacles: readonly Obstacle[];
   readonly unchecked?: readonly Unchecked[];
 }
 
 /** Returns all obstacles of the node. It rejects only on abort. */
-export async function inspectNeeds(question: NeedsQuestion, inspection: Inspection): Promise<NeedsView> {
-  const view = await findInTime(question, inspection);
-  const obstacles = view.obstacles.filter(({ code }) => code === 'dependency-missing' || code === 'dependency-late');
-  const found = { subject, obstacles, isFinished: view.unchecked === undefined };
-  const standing = await standingObstacles('needs', [found], inspection.ports.files);
-  return { ...view, obstacles: [...view.obstacles, ...standing] };
+export async function inspectNeeds(input: NeedsQuestion, context: CheckContext): Promise<NeedsResult> {
+  const result = await findInTime(input, context);
+  const obstacles = result.obstacles.filter(({ code }) => code === 'dependency-missing' || code === 'dependency-late');
+  const found = { subject, obstacles, isFinished: result.unchecked === undefined };
+  const standing = await standingObstacles('needs', [found], context.ports.files);
+  return { ...result, obstacles: [...result.obstacles, ...standing] };
 }
 
-async function findInTime(question: NeedsQuestion, inspection: Inspection): Promise<NeedsView> {
+async function findInTime(input: NeedsQuestion, context: CheckContext): Promise<NeedsResult> {
   try {
-    const obstacles = await runCheckWithTimeout({ ...inspection, timeoutMs }, bounded =>
-      findObstacles(question, bounded),
+    const obstacles = await runCheckWithTimeout({ ...context, timeoutMs }, bounded =>
+      findObstaclesWithCache(input, bounded),
     );
     if (obstacles === undefined) throw new Error(`no answer within ${formatDuration(timeoutMs)}`);
     return { obstacles };
   } catch (error) {
-    inspection.signal.throwIfAborted();
-    return { obstacles: question.obstacles, unchecked: [{ subject, reason: messageOf(error) }] };
+    context.signal.throwIfAborted();
+    return { obstacles: input.obstacles, unchecked: [{ subject, reason: messageOf(error) }] };
   }
 }
 
-async function findObstacles(question: NeedsQuestion, inspection: Inspection): Promise<readonly Obstacle[]> {
-  const { config, obstacles } = question;
-  const { ports, signal } = inspection;
+async function findObstaclesWithCache(input: NeedsQuestion, context: CheckContext): Promise<readonly Obstacle[]> {
+  const { config, obstacles } = input;
+  const { ports, signal } = context;
   const inputs = await readInputs(config, ports);
   if (obstacles.length === 0 && (await isStillSound(inputs, ports))) return obstacles;
 
@@ -64,7 +64,7 @@ async function findObstacles(question: NeedsQuestion, inspection: Inspection): P
   const needs = await findNeeds(node, ports.systemd);
   const startedAt = (await node.unit(pacemaker)).inactiveExitAt;
   const suspects = needs.filter(need => isMissing(need) || lateUntil(need, startedAt) !== undefined);
-  const found = suspects.length === 0 ? obstacles : await examine(suspects, startedAt, question, inspection);
+  const found = suspects.length === 0 ? obstacles : await explainSuspects(suspects, startedAt, input, context);
 
   if (found.length === 0 && !needs.some(isMissing))
     await rememberSound(
@@ -75,28 +75,28 @@ async function findObstacles(question: NeedsQuestion, inspection: Inspection): P
   return found;
 }
 
-async function examine(
+async function explainSuspects(
   needs: readonly Need[],
   startedAt: Milliseconds,
-  question: NeedsQuestion,
-  inspection: Inspection,
+  input: NeedsQuestion,
+  context: CheckContext,
 ): Promise<Obstacle[]> {
-  const { ports, signal } = inspection;
-  const [cluster, logged] = await Promise.all([askScene(ports, signal), askJournal(needs, startedAt, inspection)]);
+  const { ports, signal } = context;
+  const [cluster, logged] = await Promise.all([askScene(ports, signal), readFailedStarts(needs, startedAt, context)]);
   if (cluster === undefined) throw new Error('pacemaker does not answer');
 
-  const listed = await ports.systemd.list([...awaitedUnits(question.config)]);
+  const listed = await ports.systemd.list([...awaitedUnits(input.config)]);
   const realNames = new Map(listed.map(({ name, id }) => [name, id]));
   const bootTime = wallTimeOf(0, ports.clock);
   const recorded = cluster.scene.cib.failedStarts.map(start => ({ ...start, at: start.at - bootTime }));
-  return explainNeeds(needs, { ...question, ...cluster, realNames, startedAt, failedStarts: [...recorded, ...logged] });
+  return explainNeeds(needs, { ...input, ...cluster, realNames, startedAt, failedStarts: [...recorded, ...logged] });
 }
 
 /** A unit that is still missing is an obstacle in any case, so only the others need the journal. */
-async function askJournal(
+async function readFailedStarts(
   needs: readonly Need[],
   startedAt: Milliseconds,
-  { ports, signal }: Inspection,
+  { ports, signal }: CheckContext,
 ): Promise<FailedStart[]> {
   const arrivals = needs.flatMap(need => lateUntil(need, startedAt) ?? []).filter(Number.isFinite);
   if (arrivals.length === 0) return [];

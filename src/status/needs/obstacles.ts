@@ -26,7 +26,7 @@ export interface NeedsQuestion {
   readonly obstacles: readonly Obstacle[];
 }
 
-export interface NeedsContext extends NeedsQuestion, LocalScene {
+interface NeedsContext extends NeedsQuestion, LocalScene {
   /** Maps the units of the file to their real names, because the file may have an alias. */
   readonly realNames: ReadonlyMap<string, string>;
   /** When pacemaker started, on the monotonic clock. */
@@ -44,17 +44,17 @@ interface Problem {
 
 /** Puts these warnings before the other obstacles, whose cause they are. */
 export function explainNeeds(needs: readonly Need[], context: NeedsContext): Obstacle[] {
-  const problems = needs.map(need => problemOf(need, context)).filter(problem => isOpen(problem, context));
+  const problems = needs.map(need => assessNeed(need, context)).filter(problem => isUnresolved(problem, context));
   const explained = problems.flatMap(({ failed }) => failed);
   const others = context.obstacles.map(obstacle => withKnownCause(obstacle, explained));
 
   // The rolling reboot counts the nodes that cannot take a resource, so each node must name it only once.
   const named = new Set(others.flatMap(({ notHere = [] }) => notHere.flat()));
   const own = problems.map((problem): Obstacle => {
-    if (!isMissing(problem.need)) return cameLate(problem, context);
+    if (!isMissing(problem.need)) return describeLateUnit(problem, context);
     const unnamed = problem.affected.filter(({ id }) => !named.has(id));
     for (const { id } of unnamed) named.add(id);
-    return { ...stillMissing(problem, context), notHere: serviceNames(unnamed) };
+    return { ...describeMissingUnit(problem, context), notHere: serviceNames(unnamed) };
   });
   return [...own, ...others];
 }
@@ -62,7 +62,7 @@ export function explainNeeds(needs: readonly Need[], context: NeedsContext): Obs
 /** The CIB cuts its times to whole seconds. */
 const cibResolution: Milliseconds = 1000;
 
-function problemOf(need: Need, context: NeedsContext): Problem {
+function assessNeed(need: Need, context: NeedsContext): Problem {
   const { scene, name, startedAt, failedStarts } = context;
   const until = lateUntil(need, startedAt) ?? -Infinity;
   const meanwhile = failedStarts.filter(
@@ -95,7 +95,7 @@ function isWantedHere(resource: WholeResource, { scene, name }: LocalScene): boo
 }
 
 /** A late unit stays a problem until the file waits for it and the failures are cleaned up. */
-function isOpen({ need, affected }: Problem, context: NeedsContext): boolean {
+function isUnresolved({ need, affected }: Problem, context: NeedsContext): boolean {
   if (affected.length === 0) return false;
   if (isMissing(need) || findInFile(need, context) === undefined) return true;
   return context.obstacles.some(obstacle => isFailureOf(affected, obstacle));
@@ -121,37 +121,37 @@ function withKnownCause(obstacle: Obstacle, explained: readonly WholeResource[])
 }
 
 const warning = { severity: 'warning', blocks: false } as const;
-const idsOf = (resources: readonly WholeResource[]): string =>
+const formatIds = (resources: readonly WholeResource[]): string =>
   joinNames(
     resources.map(({ id }) => id),
     3,
   );
 
-function cameLate({ need, failed }: Problem, context: NeedsContext): Obstacle {
+function describeLateUnit({ need, failed }: Problem, context: NeedsContext): Obstacle {
   const { startedAt } = context;
   const delay = formatDuration((lateUntil(need, startedAt) ?? startedAt) - startedAt);
   return {
     code: 'dependency-late',
     ...warning,
-    effect: `${labelOf(need)} came too late for ${idsOf(failed)}`,
-    message: `${labelOf(need)} came up ${delay} after pacemaker, and ${idsOf(failed)} failed to start meanwhile`,
+    effect: `${labelOf(need)} came too late for ${formatIds(failed)}`,
+    message: `${labelOf(need)} came up ${delay} after pacemaker, and ${formatIds(failed)} failed to start meanwhile`,
     remedy: adviseOnFile(need, context),
     command: 'muster status',
   };
 }
 
-function stillMissing({ need, affected, failed }: Problem, context: NeedsContext): Obstacle {
+function describeMissingUnit({ need, affected, failed }: Problem, context: NeedsContext): Obstacle {
   const unit = shellQuote(need.unit.id);
   const command = `systemctl ${isStarting(need) ? 'status' : 'start'} ${unit}`;
   const repair = isStarting(need)
     ? `wait for it, or see what it does: ${command}`
     : `see why: journalctl -b -u ${unit}; start it: ${command}`;
   const isSinceBoot = lateUntil(need, context.startedAt) !== undefined;
-  const consequence = failed.length > 0 ? `, and ${idsOf(failed)} failed to start without it` : '';
+  const consequence = failed.length > 0 ? `, and ${formatIds(failed)} failed to start without it` : '';
   return {
     code: 'dependency-missing',
     ...warning,
-    effect: `this node lacks ${labelOf(need)} for ${idsOf(affected)}`,
+    effect: `this node lacks ${labelOf(need)} for ${formatIds(affected)}`,
     message: `${need.unit.id} ${describeState(need)}${consequence}`,
     remedy: clauses(repair, isSinceBoot ? adviseOnFile(need, context) : ''),
     command,

@@ -89,7 +89,7 @@ describe('what a lab cannot have, or not safely', () => {
 
 describe('a denial of the kernel is only a cause when it befell the daemon that failed', () => {
   const denied = simulated['access-denied'] as Case;
-  const told = (line: string) => recognise({ ...denied, outputs: [output('journalctl --dmesg', [line])] })?.code;
+  const findCode = (line: string) => recognise({ ...denied, outputs: [output('journalctl --dmesg', [line])] })?.code;
   const apparmor = (comm: string, name: string, profile = comm) =>
     `audit: type=1400 audit(1.2:3): apparmor="DENIED" operation="open" profile="/usr/sbin/${profile}" name="${name}" pid=7 comm="${comm}" requested_mask="r"`;
 
@@ -100,7 +100,7 @@ describe('a denial of the kernel is only a cause when it befell the daemon that 
       'SELinux',
       'audit: type=1400 audit(1.2:3): avc:  denied  { read } for  pid=7 comm="corosync" name="authkey" dev="sda1" scontext=system_u:system_r:cluster_t:s0 tclass=file permissive=0',
     ],
-  ])('%s', (_, line) => expect(told(line)).toBe('access-denied'));
+  ])('%s', (_, line) => expect(findCode(line)).toBe('access-denied'));
 
   it('with a name that the kernel has cut to 15 characters', () => {
     const culprit = 'corosync-qdevice.service';
@@ -120,7 +120,7 @@ describe('a denial of the kernel is only a cause when it befell the daemon that 
     ['another daemon of the cluster', apparmor('pacemakerd', '/var/lib/pacemaker/cib')],
     ['a program whose name only begins like it', apparmor('corosync-notify', '/etc/corosync/corosync.conf')],
     ['another program with a profile of that name', apparmor('nsd', '/etc/nsd', 'corosync')],
-  ])('not: %s', (_, line) => expect(told(line)).not.toBe('access-denied'));
+  ])('not: %s', (_, line) => expect(findCode(line)).not.toBe('access-denied'));
 });
 
 it('with udpu the address that corosync-cfgtool shows is the one of a peer', () => {
@@ -152,7 +152,12 @@ describe('what corosync-cfgtool prints in other versions, after their source', (
     ...['\t\tnodeid:   1:\tlocalhost', `\t\tnodeid:   2:\t${peer}`],
   ];
   const nodes = (count: number) => [`Nodes:            ${count}`, 'Quorate:          No'];
-  const told = (links: readonly string[], members: readonly string[], address = '10.77.0.11', log: string[] = []) => {
+  const findCode = (
+    links: readonly string[],
+    members: readonly string[],
+    address = '10.77.0.11',
+    log: string[] = [],
+  ) => {
     const outputs = [
       output('corosync-quorumtool -s', members),
       output('corosync-cfgtool -s', links),
@@ -169,18 +174,18 @@ describe('what corosync-cfgtool prints in other versions, after their source', (
     ['3.0.4, the peer is connected', v3('connected'), 1, 'quorum-lost'],
     ['3.1.2, alone', v312('disconnected'), 1, 'peers-unreachable'],
     ['3.1.2, the peer is connected', v312('connected'), 1, 'quorum-lost'],
-  ])('%s', (_, links, members, code) => expect(told(links, nodes(members))).toBe(code));
+  ])('%s', (_, links, members, code) => expect(findCode(links, nodes(members))).toBe(code));
 
   it.each([
     ['2.4.5', v2],
     ['3.0.4', v3('disconnected')],
   ])('%s, without its ring address', (_, links) => {
-    expect(told(links, nodes(1), '192.0.2.1')).toBe('ring-address-lost');
+    expect(findCode(links, nodes(1), '192.0.2.1')).toBe('ring-address-lost');
   });
 
   it('2.4.5, with another key than its peers', () => {
     const log = ['  [TOTEM ] Digest does not match', '  [TOTEM ] Received message has invalid digest... ignoring.'];
-    expect(told(v2, nodes(1), undefined, log)).toBe('peers-have-another-key');
+    expect(findCode(v2, nodes(1), undefined, log)).toBe('peers-have-another-key');
   });
 });
 

@@ -240,9 +240,9 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
     ['corosync without a pacemaker that failed', 'active', 'failed', 'STRANDED: corosync runs without pacemaker'],
     ['pacemaker without corosync', 'failed', 'active', 'NO COROSYNC: pacemaker runs without corosync'],
   ])('begins with %s, and says what to do', (_, corosync, pacemaker, first) => {
-    const [one, second] = daemons as [LiveDaemon, LiveDaemon];
+    const [ringDaemon, second] = daemons as [LiveDaemon, LiveDaemon];
     const now = [
-      { ...one, active: corosync },
+      { ...ringDaemon, active: corosync },
       { ...second, active: pacemaker },
     ];
     const lines = status({ report: reportOf(runs.goodBoot()), daemons: now })

@@ -31,7 +31,8 @@ export function providedOn(node: NodeFacts): Promise<Provided[]> {
 /** True if the unit is part of the cluster software, or a resource provides it. */
 export function isClusterUnit(name: string, node: NodeFacts): Promise<boolean> {
   return node.once(`cluster unit ${name}`, async () => {
-    if (isOfMuster(name) || clusterSoftware.includes(name) || (await resourceUnits(node)).includes(name)) return true;
+    if (isOfMuster(name) || clusterSoftware.includes(name) || (await readResourceUnits(node)).includes(name))
+      return true;
     if (!/\.(mount|device)$/.test(name)) return false;
     if ((await providedOn(node)).some(provided => isBelow(pathOfUnit(name), provided))) return true;
 
@@ -61,7 +62,7 @@ export function servicesRunBy({ agent }: Resource): string[] {
 }
 
 /** Includes the real names, because a resource may name its unit by an alias. */
-function resourceUnits(node: NodeFacts): Promise<string[]> {
+function readResourceUnits(node: NodeFacts): Promise<string[]> {
   return node.once('resource units', async () => {
     const names = (await providedOn(node)).flatMap(({ by, units }) => [...units, ...servicesRunBy(by)]);
     const states = await node.states(names);
@@ -79,13 +80,13 @@ async function isOnClusterDisk({ source }: Mount, node: NodeFacts): Promise<bool
   if (device === undefined) return false;
 
   const provided = await providedOn(node);
-  const ofResources = await node.once('resource disks', () =>
+  const resourceDisks = await node.once('resource disks', () =>
     collect(
       provided.flatMap(({ by }) => [...by.parameters.values()]),
       realDevices,
     ),
   );
-  return ofResources.includes(device) || provided.some(byResource => isBelow(device, byResource));
+  return resourceDisks.includes(device) || provided.some(byResource => isBelow(device, byResource));
 }
 
 async function readHosts(mount: Mount, node: NodeFacts): Promise<ClusterHosts> {

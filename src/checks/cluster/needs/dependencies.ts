@@ -9,7 +9,7 @@ import { collect, type NodeFacts } from '../../node-facts.ts';
 import { readHostname } from './cluster-owned.ts';
 import { mountUnitsUnder } from './mounts.ts';
 
-export interface Dependencies {
+interface Dependencies {
   /** A start fails without these units. */
   readonly required: readonly string[];
   /** A start may fail while these units are starting, but it can work without them. */
@@ -22,16 +22,16 @@ export const usesDocker = ({ agent }: Resource): boolean => /^ocf:.*:docker(-com
 export async function dependenciesOfResource({ by, units }: Provided, node: NodeFacts): Promise<Dependencies> {
   const values = [...by.parameters.values()];
   // A whole value counts too, because a path may have blanks.
-  const required = await mountsOf([...values, ...values.flatMap(pathsInText)], node);
+  const required = await findMountUnits([...values, ...values.flatMap(pathsInText)], node);
   if (usesDocker(by)) required.push(docker);
   const usesCeph = by.agent === 'ocf:ceph:rbd' || by.parameters.get('fstype') === 'ceph';
-  const awaited = usesCeph ? await cephDaemons(node) : [];
+  const awaited = usesCeph ? await listCephDaemons(node) : [];
 
   for (const name of units.filter(isUnitName)) {
     const { id, after } = await node.unit(name);
-    const ofUnit = await dependenciesOfUnit(id, node);
-    required.push(...ofUnit.required);
-    awaited.push(...ofUnit.awaited, ...after);
+    const unitDependencies = await dependenciesOfUnit(id, node);
+    required.push(...unitDependencies.required);
+    awaited.push(...unitDependencies.awaited, ...after);
   }
   return { required, awaited };
 }
@@ -45,8 +45,8 @@ export function dependenciesOfUnit(name: string, node: NodeFacts): Promise<Depen
 
     const { paths, usesCeph } = await readService(name, node);
     return {
-      required: [...declared, ...(await mountsOf(paths, node))],
-      awaited: usesCeph ? await cephDaemons(node) : [],
+      required: [...declared, ...(await findMountUnits(paths, node))],
+      awaited: usesCeph ? await listCephDaemons(node) : [],
     };
   });
 }
@@ -89,14 +89,14 @@ function pathsInText(text: string): string[] {
   return [...quoted, ...bare];
 }
 
-function mountsOf(texts: readonly string[], node: NodeFacts): Promise<string[]> {
+function findMountUnits(texts: readonly string[], node: NodeFacts): Promise<string[]> {
   // Two slashes begin the name of an SMB share.
   const paths = texts.filter(text => !text.startsWith('//')).flatMap(text => simplifyPath(text) ?? []);
   return collect([...new Set(paths)], path => mountUnitsUnder(path, node));
 }
 
 /** A client of Ceph declares no dependency on the daemons of its own node, but needs them if all nodes boot at once. */
-async function cephDaemons(node: NodeFacts): Promise<string[]> {
+async function listCephDaemons(node: NodeFacts): Promise<string[]> {
   const [host = ''] = (await readHostname(node)).split('.');
   return ['ceph-mon.target', 'ceph-osd.target', 'ceph-mon.service', `ceph-mon@${host}.service`].filter(isUnitName);
 }

@@ -39,17 +39,21 @@ interface Use {
 
 async function findUses(provided: Provided, node: NodeFacts): Promise<Use[]> {
   const direct = await dependenciesOfResource(provided, node);
-  const required = await reach(direct.required, async name => (await dependenciesOfUnit(name, node)).required, node);
-  const allOf = async (name: string): Promise<string[]> => {
+  const required = await findReachableUnits(
+    direct.required,
+    async name => (await dependenciesOfUnit(name, node)).required,
+    node,
+  );
+  const listAllDependencies = async (name: string): Promise<string[]> => {
     const next = await dependenciesOfUnit(name, node);
     return [...next.required, ...next.awaited];
   };
-  const all = await reach([...required, ...direct.awaited], allOf, node);
+  const all = await findReachableUnits([...required, ...direct.awaited], listAllDependencies, node);
   return all.map(name => ({ name, resource: provided.by.id, isRequired: required.includes(name) }));
 }
 
 /** Returns `starts` and the units that `next` leads to. The search ends at units of the system and of the cluster. */
-async function reach(
+async function findReachableUnits(
   starts: readonly string[],
   next: (name: string) => Promise<readonly string[]>,
   node: NodeFacts,
@@ -73,13 +77,13 @@ async function toNeed(name: string, uses: readonly Use[], node: NodeFacts, syste
   if (!(await isStartedByBoot(name, mount, node)) || (await needsCluster(name, node))) return [];
 
   const unit = await systemd.details(name);
-  if (isNeverMet(unit) || isThereBeforeMuster(unit)) return [];
+  if (isNeverMet(unit) || isUpBeforeMuster(unit)) return [];
   const resources = uses.map(({ resource }) => resource);
   const requiredBy = uses.filter(({ isRequired }) => isRequired).map(({ resource }) => resource);
   return [{ unit, mount, resources, requiredBy }];
 }
 
-function isThereBeforeMuster(unit: UnitDetails): boolean {
+function isUpBeforeMuster(unit: UnitDetails): boolean {
   // The order alone says nothing of a mount, because systemd takes a network mount for local until it sees `_netdev`.
   const waiting = unit.id.endsWith('.mount') ? unit.requiredBy : unit.before;
   return isUp(unit) && waiting.some(target => earlyTargets.includes(target));
@@ -91,23 +95,23 @@ async function isStartedByBoot(name: string, mount: Mount | undefined, node: Nod
   if (loadState !== 'loaded' || !['enabled', 'generated'].includes(unitFileState)) return false;
   if (mount && (isNoauto(mount) || isAutomount(mount) || triggeredBy.length > 0)) return false;
 
-  const pullersOf = async (unit: string): Promise<string[]> => {
+  const listDependents = async (unit: string): Promise<string[]> => {
     if (await isClusterUnit(unit, node)) return [];
     const { wantedBy, requiredBy } = await node.unit(unit);
     return [...wantedBy, ...requiredBy];
   };
   const hasRoot = (ways: ReadonlyMap<string, unknown>) =>
     [...bootTargets, ...earlyTargets].some(root => ways.has(root));
-  return hasRoot(await walk([name], level => Promise.all(level.map(pullersOf)), hasRoot));
+  return hasRoot(await walk([name], level => Promise.all(level.map(listDependents)), hasRoot));
 }
 
 /** True if a start of the unit would pull in or use something of the cluster, even through other units. */
 async function needsCluster(name: string, node: NodeFacts): Promise<boolean> {
-  const tiesOf = async (unit: string): Promise<string[]> => {
+  const listTiedUnits = async (unit: string): Promise<string[]> => {
     const facts = await node.unit(unit);
     return [...requirementsOf(facts), ...facts.wants, ...facts.partOf];
   };
-  for (const tied of await reach([name], tiesOf, node)) {
+  for (const tied of await findReachableUnits([name], listTiedUnits, node)) {
     if (await isClusterUnit(tied, node)) return true;
   }
   const { paths } = await readService(name, node);

@@ -10,7 +10,7 @@ import type { NodeFacts } from '../../node-facts.ts';
 
 export async function mountUnitsUnder(path: string, node: NodeFacts): Promise<string[]> {
   const units = await configuredMounts(node);
-  return ancestorsOf(await followLinks(path, node)).flatMap(folder => units.get(folder) ?? []);
+  return listAncestors(await followLinks(path, node)).flatMap(folder => units.get(folder) ?? []);
 }
 
 /** Returns the settings of a mount unit, from /etc/fstab or from its own file. */
@@ -39,32 +39,32 @@ function configuredMounts(node: NodeFacts): Promise<Map<string, string>> {
 }
 
 /** `/srv/vms` gives `/srv` and `/srv/vms`. */
-function ancestorsOf(path: string): string[] {
+function listAncestors(path: string): string[] {
   const names = path.split('/').filter(name => name !== '');
   return names.map((_, depth) => `/${names.slice(0, depth + 1).join('/')}`);
 }
 
-const mostLinks = 8;
+const maxLinks = 8;
 /** muster itself could not run if one of these were dead. */
 const systemMounts = ['/etc', '/usr', '/var'];
 
 /** Resolves the symbolic links of a path up to its first mount point. */
-async function followLinks(path: string, node: NodeFacts, linksLeft = mostLinks): Promise<string> {
+async function followLinks(path: string, node: NodeFacts, linksLeft = maxLinks): Promise<string> {
   const mountPoints = await node.once('mount points', async () => {
     const mounted = (await readMountTable(node.files)).map(mount => mount.path);
     return new Set([...mounted, ...(await configuredMounts(node)).keys()]);
   });
 
-  for (const place of ancestorsOf(path)) {
-    if (mountPoints.has(place) && !systemMounts.includes(place)) break;
+  for (const ancestor of listAncestors(path)) {
+    if (mountPoints.has(ancestor) && !systemMounts.includes(ancestor)) break;
     // A parameter may only look like a path, so a name that the kernel refuses is no error.
-    const entry = await node.once(`link ${place}`, () =>
-      node.files.entry(place).catch(logErrorAndUse('unreadable' as const)),
+    const entry = await node.once(`link ${ancestor}`, () =>
+      node.files.entry(ancestor).catch(logErrorAndUse('unreadable' as const)),
     );
     if (entry === 'unreadable') break;
     const target = entry?.target;
     if (target !== undefined && linksLeft > 0)
-      return followLinks(resolve(dirname(place), target + path.slice(place.length)), node, linksLeft - 1);
+      return followLinks(resolve(dirname(ancestor), target + path.slice(ancestor.length)), node, linksLeft - 1);
   }
   return path;
 }

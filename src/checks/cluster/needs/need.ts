@@ -16,14 +16,14 @@ export interface Need {
 
 export const labelOf = ({ unit, mount }: Need): string => mount?.path ?? unit.id;
 
-export interface NeedEntry {
+interface ProposedPrerequisite {
   readonly name: string;
   readonly fields: { readonly unit: string; readonly start?: true };
   readonly limit: Milliseconds;
 }
 
 /** Returns the prerequisite that waits for the unit. systemd tries a start only once, so muster must repeat it. */
-export function entryFor(need: Need): NeedEntry {
+export function entryFor(need: Need): ProposedPrerequisite {
   const { id: unit, refuseManualStart } = need.unit;
   const starts = need.requiredBy.length > 0 && !refuseManualStart;
   return { name: nameOfUnit(labelOf(need)), fields: starts ? { unit, start: true } : { unit }, limit: 120_000 };
@@ -43,8 +43,8 @@ export function isNeverMet(unit: UnitDetails): boolean {
 export function isMissing({ unit }: Need): boolean {
   if (isUp(unit)) return false;
   if (unit.activeState === 'failed') return true;
-  const mayRest = unit.triggeredBy.length > 0 || isPlainOneshot(unit);
-  if (!mayRest) return true;
+  const mayBeInactive = unit.triggeredBy.length > 0 || isPlainOneshot(unit);
+  if (!mayBeInactive) return true;
   const hasRun = unit.inactiveEnterAt > 0 && unit.service?.result === 'success';
   return unit.job !== undefined && !hasRun;
 }
@@ -54,15 +54,15 @@ function isPlainOneshot({ service }: UnitDetails): boolean {
 }
 
 /**
- * Returns until when the unit has been missing without a break since `start`, on the monotonic clock. It is Infinity if
+ * Returns until when the unit has been missing without a break since `pacemakerStartedAt`, on the monotonic clock. It is Infinity if
  * the unit is still missing, and undefined if it was there in time or systemd's timestamps cannot tell.
  */
-export function lateUntil(need: Need, start: Milliseconds): Milliseconds | undefined {
+export function lateUntil(need: Need, pacemakerStartedAt: Milliseconds): Milliseconds | undefined {
   const { activeEnterAt, activeExitAt, inactiveEnterAt, inactiveExitAt } = need.unit;
   const isOneshot = isPlainOneshot(need.unit);
   // A later run has overwritten the timestamps of the boot.
-  if ((isOneshot ? inactiveExitAt : activeExitAt) > start) return undefined;
+  if ((isOneshot ? inactiveExitAt : activeExitAt) > pacemakerStartedAt) return undefined;
   if (isMissing(need)) return Infinity;
   const readyAt = isOneshot ? inactiveEnterAt : activeEnterAt;
-  return readyAt > start ? readyAt : undefined;
+  return readyAt > pacemakerStartedAt ? readyAt : undefined;
 }

@@ -22,7 +22,7 @@ export const servedByCluster = 'Pacemaker runs its server';
 /** True if the server has a floating address, or a resource serves `type`, which is that of a file system or `iscsi`. */
 export function isRunByPacemaker(host: string, type: string, cluster: ClusterHosts): boolean {
   const floating = cluster.provided.flatMap(({ addresses }) => addresses);
-  if (addressesOf(host, cluster).some(address => floating.includes(address))) return true;
+  if (lookUpAddresses(host, cluster).some(address => floating.includes(address))) return true;
   if (!cluster.cib?.resources.some(resource => serves(resource, type))) return false;
   // These servers often use a network that the configuration of the cluster does not name.
   return /^lustre$|glusterfs$/.test(type) || isClusterNode(host, cluster);
@@ -34,11 +34,14 @@ export function isClusterNode(host: string, cluster: ClusterHosts): boolean {
   const names = ['localhost', hostname, ...members, ...(cib?.nodes ?? [])].filter(name => name !== '');
   if (names.some(name => name.toLowerCase() === host.toLowerCase())) return true;
 
-  const ofNodes = [...ownAddresses.map(({ local }) => local), ...names.flatMap(name => knownAddresses(name, hosts))];
-  return addressesOf(host, cluster).some(address => isLoopback(address) || ofNodes.includes(address));
+  const nodeAddresses = [
+    ...ownAddresses.map(({ local }) => local),
+    ...names.flatMap(name => knownAddresses(name, hosts)),
+  ];
+  return lookUpAddresses(host, cluster).some(address => isLoopback(address) || nodeAddresses.includes(address));
 }
 
-function addressesOf(host: string, { resolved, hosts }: ClusterHosts): readonly string[] {
+function lookUpAddresses(host: string, { resolved, hosts }: ClusterHosts): readonly string[] {
   return resolved.get(host) ?? knownAddresses(host, hosts);
 }
 

@@ -14,17 +14,17 @@ export interface Choice {
 /** Returns the choices that crm_mon shows by itself. */
 export function shownChoices(view: CrmView, resources: readonly WholeResource[], node: string | undefined): Choice[] {
   const services = resources.filter(({ isFenceDevice }) => !isFenceDevice);
-  const ofPeers = view.nodes
+  const standbyPeers = view.nodes
     .filter(peer => peer.name !== node && isInStandby(peer))
     .map(({ name }): Choice => ({ code: 'peer-standby', message: `${name} is in standby` }));
   return [
-    ...bansFrom(node, view, services),
-    ...ofPeers,
-    ...services.flatMap(resource => switchedOff(resource, view) ?? []),
+    ...describeBans(node, view, services),
+    ...standbyPeers,
+    ...services.flatMap(resource => describeIfSwitchedOff(resource, view) ?? []),
   ];
 }
 
-function bansFrom(node: string | undefined, view: CrmView, services: readonly WholeResource[]): Choice[] {
+function describeBans(node: string | undefined, view: CrmView, services: readonly WholeResource[]): Choice[] {
   const names = new Set(services.flatMap(({ names }) => names));
   const bans = [...view.bans, ...view.promotionBans].filter(ban => ban.node === node && ban.isMandatory);
   return bans
@@ -35,22 +35,22 @@ function bansFrom(node: string | undefined, view: CrmView, services: readonly Wh
     }));
 }
 
-function switchedOff({ id, isDisabled, instances }: WholeResource, view: CrmView): Choice | undefined {
+function describeIfSwitchedOff({ id, isDisabled, instances }: WholeResource, view: CrmView): Choice | undefined {
   if (isDisabled) return { code: 'disabled', message: `${id} is disabled` };
   if (view.maintenanceMode || instances.every(({ managed }) => managed)) return undefined;
   return { code: 'unmanaged', message: `${id} is unmanaged` };
 }
 
 /** Returns the choices that only the CIB shows. */
-export function configuredChoices(scene: Scene): Choice[] {
-  const waiting = scene.resources.filter(
+export function configuredChoices(snapshot: Scene): Choice[] {
+  const waiting = snapshot.resources.filter(
     resource => (resource.runsNowhere && !resource.isDisabled) || lacksPrimary(resource),
   );
   return waiting.flatMap((resource): Choice[] => {
     const { id, runsNowhere } = resource;
-    const [need] = missingTickets(resource, scene);
+    const [need] = missingTickets(resource, snapshot);
     if (need) return [{ code: 'ticket', message: `${id} waits for the ticket ${need.ticket}` }];
-    if (runsNowhere || !staysUnpromoted(resource, scene)) return [];
+    if (runsNowhere || !staysUnpromoted(resource, snapshot)) return [];
     return [{ code: 'unpromoted', message: `${id} is set to have no primary` }];
   });
 }
@@ -59,17 +59,18 @@ export function configuredChoices(scene: Scene): Choice[] {
  * True if the resource is stopped on purpose: it is disabled, or this site of a multi-site cluster lacks its ticket.
  * Also true if it needs a promoted clone whose promotion is deliberately prevented.
  */
-export function isMeantToStop(resource: WholeResource, scene: Scene): boolean {
-  if (resource.isDisabled || missingTickets(resource, scene).some(({ onlyToPromote }) => !onlyToPromote)) return true;
-  return primariesOf(resource, scene).some(
-    ([primary, { role }]) => role === 'promoted' && !hasPromoted(primary) && staysUnpromoted(primary, scene),
+export function isMeantToStop(resource: WholeResource, snapshot: Scene): boolean {
+  if (resource.isDisabled || missingTickets(resource, snapshot).some(({ onlyToPromote }) => !onlyToPromote))
+    return true;
+  return primariesOf(resource, snapshot).some(
+    ([primary, { role }]) => role === 'promoted' && !hasPromoted(primary) && staysUnpromoted(primary, snapshot),
   );
 }
 
 /** True if a ticket, `target-role` or `promoted-max` asks for a clone without a primary. */
-export function staysUnpromoted(clone: WholeResource, scene: Scene): boolean {
-  if (missingTickets(clone, scene).length > 0 || clone.instances.some(({ demoted }) => demoted)) return true;
-  const metas = clone.names.flatMap(name => scene.cib.meta.get(name) ?? []);
+export function staysUnpromoted(clone: WholeResource, snapshot: Scene): boolean {
+  if (missingTickets(clone, snapshot).length > 0 || clone.instances.some(({ demoted }) => demoted)) return true;
+  const metas = clone.names.flatMap(name => snapshot.cib.meta.get(name) ?? []);
   return metas.some(meta => meta.get('promoted-max') === '0' || meta.get('master-max') === '0');
 }
 

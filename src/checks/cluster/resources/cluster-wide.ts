@@ -6,8 +6,8 @@ import { shellQuote } from '../../../lib/shell.ts';
 import { joinNames, mostNamed } from '../../../lib/text.ts';
 import type { Reason, Scene } from './scene.ts';
 
-export function clusterWideReason(scene: Scene): Reason | undefined {
-  const { view, cib } = scene;
+export function clusterWideReason(snapshot: Scene): Reason | undefined {
+  const { view, cib } = snapshot;
   if (view.stopsAll) {
     const message = 'the cluster property stop-all-resources is set';
     const remedy = `if the resources may run again: ${allowAllResources}`;
@@ -28,7 +28,7 @@ export function clusterWideReason(scene: Scene): Reason | undefined {
   const members = view.nodes.filter(({ type, online }) => type !== 'remote' && online);
   if (members.length === 0 || !members.every(isInStandby)) return undefined;
   const names = members.map(({ name }) => name);
-  const command = leaveStandby(names, scene);
+  const command = leaveStandby(names, snapshot);
   const message = `every node that is online is in standby: ${joinNames(names, mostNamed)}`;
   return { code: 'all-nodes-standby', message, command, remedy: `end the standby: ${command}`, proof: 'always' };
 }

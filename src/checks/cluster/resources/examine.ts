@@ -24,16 +24,16 @@ export interface Examined {
   readonly failures?: readonly Checked[];
 }
 
-type ExaminePorts = LogPorts & Pick<Ports, 'clock'> & { readonly systemd: Pick<Ports['systemd'], 'list'> };
-type Question = Pick<Running, 'node' | 'quotesLogs'> & { readonly view: CrmView };
+type ResourceCheckPorts = LogPorts & Pick<Ports, 'clock'> & { readonly systemd: Pick<Ports['systemd'], 'list'> };
+type ResourceCheckInput = Pick<Running, 'node' | 'quotesLogs'> & { readonly view: CrmView };
 
 /** Rejects only on abort, or if systemd does not answer. */
 export async function examineResources(
-  question: Question,
-  ports: ExaminePorts,
+  input: ResourceCheckInput,
+  ports: ResourceCheckPorts,
   signal: AbortSignal,
 ): Promise<Examined> {
-  const { view, node = '', quotesLogs } = question;
+  const { view, node = '', quotesLogs } = input;
   const resources = wholeResources(view);
   const shown = {
     obstacles: [],
@@ -43,52 +43,60 @@ export async function examineResources(
   };
   if (view.dc === undefined) return shown;
 
-  const missingUnits = await askMissingUnits(runningElsewhere(node, resources), ports);
+  const missingUnits = await findMissingUnits(runningElsewhere(node, resources), ports);
   if (missingUnits.size === 0 && !showsProblem(view, node)) return shown;
 
   const [cib, isIdle] = await Promise.all([askLiveCib(ports, signal), isDcIdle(view.dc, ports, signal)]);
-  if (cib === undefined) return { ...shown, failures: [unexamined] };
+  if (cib === undefined) return { ...shown, failures: [cibadminFailure] };
   const now = ports.clock.wallTime().getTime();
-  const scene = sceneOf(view, cib);
-  const known = { ...shown, choices: [...configuredChoices(scene), ...shown.choices] };
-  if (obstaclesOf(scene, { isIdle, now, node, missingUnits }).length === 0) return known;
+  const snapshot = sceneOf(view, cib);
+  const known = { ...shown, choices: [...configuredChoices(snapshot), ...shown.choices] };
+  if (obstaclesOf(snapshot, { isIdle, now, node, missingUnits }).length === 0) return known;
 
   // A resource that crm_mon showed as stopped may have started before Pacemaker reported that no actions are pending.
   // To avoid a false warning, muster runs crm_mon again and checks that the same resources are still stopped.
   const again = await askCrmMon(ports, signal, 4000);
   const latest = 'reason' in again ? view : again;
-  const isStill = isIdle && latest === again && idsOfOutages(latest) === idsOfOutages(view);
+  const isStable = isIdle && latest === again && joinOutageIds(latest) === joinOutageIds(view);
 
   const failures = [...latest.failures, ...cib.failedProbes];
   const quoted = quotesLogs ? await askAgentOutput(failures, { view: latest, node }, ports, signal) : failures;
-  const obstacles = obstaclesOf(sceneOf(latest, cib, quoted), { isIdle: isStill, now, node, missingUnits });
+  const obstacles = obstaclesOf(sceneOf(latest, cib, quoted), { isIdle: isStable, now, node, missingUnits });
   return { ...known, obstacles };
 }
 
-const unexamined: Checked = { subject: 'the resources', results: [], failure: 'cibadmin does not answer' };
+const cibadminFailure: Checked = { subject: 'the resources', results: [], failure: 'cibadmin does not answer' };
 
-interface Here extends Moment {
+interface LocalNodeState extends Moment {
   readonly node: string;
   readonly missingUnits: MissingUnits;
 }
 
-export function obstaclesOf(scene: Scene, here: Here): Obstacle[] {
-  const share = shareOf(here.node, scene, here.missingUnits, here.isIdle && isSettled(scene, here.now));
-  return [...outagesOf(scene, here), ...share, ...peersOut(scene)];
+export function obstaclesOf(snapshot: Scene, local: LocalNodeState): Obstacle[] {
+  const failoverObstacles = shareOf(
+    local.node,
+    snapshot,
+    local.missingUnits,
+    local.isIdle && isSettled(snapshot, local.now),
+  );
+  return [...outagesOf(snapshot, local), ...failoverObstacles, ...peersOut(snapshot)];
 }
 
 function showsProblem(view: CrmView, node: string): boolean {
-  return idsOfOutages(view) !== '' || showsTroubleOn(node, view) || onceFenced(view).length > 0;
+  return joinOutageIds(view) !== '' || showsTroubleOn(node, view) || onceFenced(view).length > 0;
 }
 
-function idsOfOutages(view: CrmView): string {
+function joinOutageIds(view: CrmView): string {
   const resources = wholeResources(view);
   const impaired = resources.filter(resource => lacksPrimary(resource) || stuckOn(resource).length > 0);
   return [...stoppedOf(resources, view), ...impaired].map(({ id }) => id).join();
 }
 
 /** Asks systemd, because Pacemaker's probe takes a missing unit for a stopped one. */
-async function askMissingUnits(resources: readonly WholeResource[], { systemd }: ExaminePorts): Promise<MissingUnits> {
+async function findMissingUnits(
+  resources: readonly WholeResource[],
+  { systemd }: ResourceCheckPorts,
+): Promise<MissingUnits> {
   const wanted = resources.flatMap(({ id, instances: [first] }) => {
     const name = first?.replica === undefined ? /^systemd:(.+)$/.exec(first?.agent ?? '')?.[1] : undefined;
     return name === undefined ? [] : [{ id, unit: completeUnitName(name) }];

@@ -27,18 +27,18 @@ export type Exclusion = { readonly node: string } & (
  * Returns why the resource cannot run on this host. Lasting reasons come first, because no repair helps on a node that
  * the configuration forbids.
  */
-export function exclusionOf(resource: WholeResource, host: CrmNode, scene: Scene): Exclusion | undefined {
+export function exclusionOf(resource: WholeResource, host: CrmNode, snapshot: Scene): Exclusion | undefined {
   const node = host.name;
-  const bans = bansOn(node, resource, scene);
+  const bans = listBans(node, resource, snapshot);
   const lasting = bans.find(({ by }) => by === 'location' || by === 'plan');
   if (lasting) return lasting;
-  if (!isInvited(resource, host, scene)) return { node, by: 'opt-in' };
+  if (!isEligible(resource, host, snapshot)) return { node, by: 'opt-in' };
 
-  const failure = barringFailure(resource, host, scene);
+  const failure = barringFailure(resource, host, snapshot);
   if (failure) return { node, by: 'failure', failure };
   // muster blames the node's state, such as standby, before it blames a constraint. Standby also stops the resources
   // and removes the node attributes that constraints depend on, so these would only be a symptom.
-  return byState(host, scene) ?? byColocation(resource, node, scene) ?? bans[0];
+  return excludeByNodeState(host, snapshot) ?? excludeByColocation(resource, node, snapshot) ?? bans[0];
 }
 
 /** True if the configuration never lets the resource run on that node, or not at this time or site. */
@@ -47,14 +47,14 @@ export function isLasting(exclusion: Exclusion | undefined): boolean {
 }
 
 /** Returns the failure after which Pacemaker does not try the resource on this node again. */
-export function barringFailure(resource: WholeResource, host: CrmNode, scene: Scene): Failure | undefined {
+export function barringFailure(resource: WholeResource, host: CrmNode, snapshot: Scene): Failure | undefined {
   const node = host.name;
-  const failures = factsOf(resource, scene.failures).filter(failure => failure.node === node);
-  const isStartFatal = pacemakerFlag(scene.cib.options.get('start-failure-is-fatal') ?? '') !== false;
+  const failures = factsOf(resource, snapshot.failures).filter(failure => failure.node === node);
+  const isStartFatal = pacemakerFlag(snapshot.cib.options.get('start-failure-is-fatal') ?? '') !== false;
   const fatal = failures.find(({ action, isHard }) => isHard || (action === 'start' && isStartFatal));
   if (fatal) return fatal;
 
-  const reached = factsOf(resource, scene.failCounts).find(
+  const reached = factsOf(resource, snapshot.failCounts).find(
     failCount => failCount.node === node && failCount.isAtThreshold,
   );
   if (reached === undefined) return host.standby_onfail ? failures[0] : undefined;
@@ -71,23 +71,26 @@ export function describeCount({ count }: FailCount): string {
 
 const siteAttributes = ['#cluster-name', '#site-name'];
 
-function bansOn(node: string, resource: WholeResource, { bans, cib }: Scene): Exclusion[] {
+function listBans(node: string, resource: WholeResource, { bans, cib }: Scene): Exclusion[] {
   const here = factsOf(resource, bans).filter(ban => ban.node === node);
   return here.flatMap(ban => {
     const location = locationOfBan(ban.id, resource, cib);
-    return location ? [{ node, by: kindOf(location, cib), location, resource: ban.resource }] : [];
+    return location ? [{ node, by: classifyConstraint(location, cib), location, resource: ban.resource }] : [];
   });
 }
 
 export function locationOfBan(banId: string, resource: WholeResource, cib: LiveCib): Location | undefined {
-  return locationsOf(resource, cib).find(({ id, ruleIds }) => id === banId || ruleIds.includes(banId));
+  return listLocationConstraints(resource, cib).find(({ id, ruleIds }) => id === banId || ruleIds.includes(banId));
 }
 
-function locationsOf(resource: WholeResource, { locations }: LiveCib): Location[] {
+function listLocationConstraints(resource: WholeResource, { locations }: LiveCib): Location[] {
   return [...factsOf(resource, locations), ...(locations.get(anyResource) ?? [])];
 }
 
-function kindOf({ id, hasDates, attributes }: Location, cib: LiveCib): 'move' | 'rule' | 'plan' | 'location' {
+function classifyConstraint(
+  { id, hasDates, attributes }: Location,
+  cib: LiveCib,
+): 'move' | 'rule' | 'plan' | 'location' {
   if (id.startsWith('cli-')) return 'move';
   if (hasDates || attributes.some(name => siteAttributes.includes(name))) return 'plan';
   // A location rule counts as a permanent ban if it tests only node attributes that never change by themselves. Those
@@ -100,15 +103,17 @@ function kindOf({ id, hasDates, attributes }: Location, cib: LiveCib): 'move' | 
  * True if the resource is eligible for this node. With `symmetric-cluster=false`, that takes a location constraint that
  * names the node or has a rule, which muster assumes to match.
  */
-function isInvited(resource: WholeResource, host: CrmNode, { cib }: Scene): boolean {
+function isEligible(resource: WholeResource, host: CrmNode, { cib }: Scene): boolean {
   const needsMember =
     resource.isFenceDevice || resource.instances.some(({ agent }) => agent === 'ocf:pacemaker:remote');
   if (needsMember && host.type === 'remote') return false;
   if (pacemakerFlag(cib.options.get('symmetric-cluster') ?? '') !== false) return true;
-  return locationsOf(resource, cib).some(({ node, score }) => node === '' || (node === host.name && score >= 0));
+  return listLocationConstraints(resource, cib).some(
+    ({ node, score }) => node === '' || (node === host.name && score >= 0),
+  );
 }
 
-function byColocation(resource: WholeResource, node: string, scene: Scene): Exclusion | undefined {
+function excludeByColocation(resource: WholeResource, node: string, snapshot: Scene): Exclusion | undefined {
   const runsHere = ({ instances }: WholeResource, wanted: ResourceRole = 'any') => {
     const here = instances.filter(({ nodes }) => nodes.includes(node));
     // muster ignores the required role, such as promoted, for a resource in a container (bundle). crm_mon lists each
@@ -116,16 +121,16 @@ function byColocation(resource: WholeResource, node: string, scene: Scene): Excl
     return here.some(({ role, replica }) => wanted === 'any' || replica !== undefined || roleOf(role) === wanted);
   };
 
-  const partners = primariesOf(resource, scene).filter(([other, need]) => need.needsSameNode && !other.runsNowhere);
+  const partners = primariesOf(resource, snapshot).filter(([other, need]) => need.needsSameNode && !other.runsNowhere);
   const [partner] = partners.find(([other, need]) => !runsHere(other, need.role)) ?? [];
   if (partner) return { node, by: 'partner', other: partner.id };
 
-  const rivals = factsOf(resource, scene.cib.rivals).flatMap(name => scene.byName.get(name) ?? []);
+  const rivals = factsOf(resource, snapshot.cib.rivals).flatMap(name => snapshot.byName.get(name) ?? []);
   const rival = rivals.find(other => other !== resource && runsHere(other));
   return rival && { node, by: 'rival', other: rival.id };
 }
 
-function byState(host: CrmNode, { view }: Scene): Exclusion | undefined {
+function excludeByNodeState(host: CrmNode, { view }: Scene): Exclusion | undefined {
   const node = host.name;
   if (isInStandby(host)) return { node, by: 'standby' };
   if (!host.online) return { node, by: 'offline' };

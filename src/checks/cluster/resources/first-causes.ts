@@ -19,43 +19,46 @@ export interface FirstCause {
   readonly isClusterWide: boolean;
 }
 
-export function firstCauses(scene: Scene): FirstCause[] {
-  const down = scene.resources.filter(({ runsNowhere }) => runsNowhere);
-  const waitsFor = new Map(down.map(resource => [resource, stoppedPrimariesOf(resource, scene)]));
-  const open = new Set(stoppedOf(down, scene.view));
-  const close = closing(open, waitsFor);
+export function firstCauses(snapshot: Scene): FirstCause[] {
+  const down = snapshot.resources.filter(({ runsNowhere }) => runsNowhere);
+  const waitsFor = new Map(down.map(resource => [resource, listStoppedDependencies(resource, snapshot)]));
+  const unexplained = new Set(stoppedOf(down, snapshot.view));
+  const markExplained = createExplainedMarker(unexplained, waitsFor);
   const stuck: FirstCause[] = [];
-  for (const resource of scene.resources) {
+  for (const resource of snapshot.resources) {
     if (stuckOn(resource).length === 0) continue;
-    open.delete(resource);
-    const followers = close([resource]);
-    stuck.push({ reason: blocked(resource, scene), resources: [resource.id], followers, isClusterWide: false });
+    unexplained.delete(resource);
+    const followers = markExplained([resource]);
+    stuck.push({ reason: blocked(resource, snapshot), resources: [resource.id], followers, isClusterWide: false });
   }
-  close(down.filter(resource => isMeantToStop(resource, scene)));
+  markExplained(down.filter(resource => isMeantToStop(resource, snapshot)));
 
-  const general = open.size > 0 ? clusterWideReason(scene) : undefined;
+  const general = unexplained.size > 0 ? clusterWideReason(snapshot) : undefined;
   if (general)
-    return [...stuck, { reason: general, resources: [...open].map(({ id }) => id), followers: 0, isClusterWide: true }];
+    return [
+      ...stuck,
+      { reason: general, resources: [...unexplained].map(({ id }) => id), followers: 0, isClusterWide: true },
+    ];
 
-  const heads = [...open].filter(resource => !waitsFor.get(resource)?.some(primary => open.has(primary)));
-  const reasons = new Map(heads.map(resource => [resource, reasonOf(resource, scene)]));
-  close(heads.filter(resource => reasons.get(resource) === onPurpose));
+  const roots = [...unexplained].filter(resource => !waitsFor.get(resource)?.some(primary => unexplained.has(primary)));
+  const reasons = new Map(roots.map(resource => [resource, reasonOf(resource, snapshot)]));
+  markExplained(roots.filter(resource => reasons.get(resource) === onPurpose));
 
   const found: { readonly id: string; readonly reason: Reason | undefined; readonly followers: number }[] = [];
   const blame = (resource: WholeResource, reason: Reason | typeof onPurpose | undefined) => {
-    if (!open.has(resource)) return;
-    const followers = close([resource]) - 1;
+    if (!unexplained.has(resource)) return;
+    const followers = markExplained([resource]) - 1;
     if (reason !== onPurpose) found.push({ id: resource.id, reason, followers });
   };
   for (const [resource, reason] of reasons) blame(resource, reason);
 
   // Stopped resources that are still unexplained depend on each other in a cycle, such as an order constraint one way
   // and a colocation the other.
-  for (const resource of open) {
-    const reason = reasonOf(resource, scene);
+  for (const resource of unexplained) {
+    const reason = reasonOf(resource, snapshot);
     if (reason) blame(resource, reason);
   }
-  for (const resource of open) blame(resource, undefined);
+  for (const resource of unexplained) blame(resource, undefined);
 
   const stopped = [...Map.groupBy(found, ({ reason }) => reason?.message).values()].map(alike => ({
     reason: alike[0]?.reason ?? noReason,
@@ -72,32 +75,37 @@ type WaitsFor = ReadonlyMap<WholeResource, readonly WholeResource[]>;
  * Returns a function that marks stopped resources, and all that depend on them, as explained by removing them from the
  * set `unexplained`. That function returns how many it removed.
  */
-function closing(open: Set<WholeResource>, waitsFor: WaitsFor): (first: readonly WholeResource[]) => number {
+function createExplainedMarker(
+  unexplained: Set<WholeResource>,
+  waitsFor: WaitsFor,
+): (first: readonly WholeResource[]) => number {
   const pairs = [...waitsFor].flatMap(([follower, primaries]) => primaries.map(primary => ({ primary, follower })));
   const followersOf = Map.groupBy(pairs, ({ primary }) => primary);
   return first => {
     const reached = new Set(first);
     for (const resource of reached) for (const { follower } of followersOf.get(resource) ?? []) reached.add(follower);
-    return [...reached].filter(resource => open.delete(resource)).length;
+    return [...reached].filter(resource => unexplained.delete(resource)).length;
   };
 }
 
-function stoppedPrimariesOf(resource: WholeResource, scene: Scene): WholeResource[] {
-  const primaries = primariesOf(resource, scene).map(([primary]) => primary);
+function listStoppedDependencies(resource: WholeResource, snapshot: Scene): WholeResource[] {
+  const primaries = primariesOf(resource, snapshot).map(([primary]) => primary);
   // A guest node (a VM) depends on the resource that runs it. Pacemaker represents the guest by an implicit resource
   // with the node's name.
-  const guest = scene.hosts.find(({ name }) => name === resource.id)?.id_as_resource ?? [];
-  const ofNodes = [guest, connectionsFor(resource, scene)].flat().flatMap(name => scene.byName.get(name) ?? []);
-  return [...primaries, ...ofNodes].filter(({ runsNowhere }) => runsNowhere);
+  const guest = snapshot.hosts.find(({ name }) => name === resource.id)?.id_as_resource ?? [];
+  const nodeResources = [guest, listNeededConnections(resource, snapshot)]
+    .flat()
+    .flatMap(name => snapshot.byName.get(name) ?? []);
+  return [...primaries, ...nodeResources].filter(({ runsNowhere }) => runsNowhere);
 }
 
 /**
  * If a resource may run only on remote or guest nodes that are offline, returns the ids of the resources that bring
  * those nodes online.
  */
-function connectionsFor(resource: WholeResource, scene: Scene): string[] {
-  const isAway = ({ type, online }: CrmNode) => type === 'remote' && !online;
-  if (!scene.hosts.some(isAway)) return [];
-  const allowed = scene.hosts.filter(host => !isLasting(exclusionOf(resource, host, scene)));
-  return allowed.every(isAway) ? allowed.map(({ name, id_as_resource = name }) => id_as_resource) : [];
+function listNeededConnections(resource: WholeResource, snapshot: Scene): string[] {
+  const isOfflineRemote = ({ type, online }: CrmNode) => type === 'remote' && !online;
+  if (!snapshot.hosts.some(isOfflineRemote)) return [];
+  const allowed = snapshot.hosts.filter(host => !isLasting(exclusionOf(resource, host, snapshot)));
+  return allowed.every(isOfflineRemote) ? allowed.map(({ name, id_as_resource = name }) => id_as_resource) : [];
 }

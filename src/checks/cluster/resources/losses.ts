@@ -21,7 +21,7 @@ export interface Loss {
   readonly remedy: string;
 }
 
-export interface LossQuestion {
+interface StopSimulationOptions {
   readonly losesQuorum: boolean;
   /** The time limit of one simulation. */
   readonly timeout: Milliseconds;
@@ -30,7 +30,7 @@ export interface LossQuestion {
 export type Losses = { readonly losses: readonly Loss[] } | { readonly reason: string };
 
 /** Rejects only on abort. */
-export async function askLosses(question: LossQuestion, tools: Tools, signal: AbortSignal): Promise<Losses> {
+export async function askLosses(options: StopSimulationOptions, tools: Tools, signal: AbortSignal): Promise<Losses> {
   const [text = '', node] = await Promise.all([askCibText(tools, signal), askNodeName(tools, signal, 4000)]);
   const cib = readLiveCib(text);
   if (cib === undefined) return { reason: 'cibadmin does not answer' };
@@ -38,16 +38,16 @@ export async function askLosses(question: LossQuestion, tools: Tools, signal: Ab
   if (node === undefined) return { reason: 'crm_node does not report the name of this node' };
 
   const compare = async (transitions: number): Promise<Losses> => {
-    const unchanged = { cib: text, transitions, timeout: question.timeout };
+    const unchanged = { cib: text, transitions, timeout: options.timeout };
     const [before, after] = await Promise.all([
       simulate(unchanged, tools, signal),
-      simulate({ ...unchanged, ...question, leaving: node }, tools, signal),
+      simulate({ ...unchanged, ...options, leaving: node }, tools, signal),
     ]);
     if ('reason' in before) return before;
     if ('reason' in after) return after;
     const left = after.resources.find(({ managed, nodes }) => managed && nodes.includes(node));
     if (left) return { reason: `the scheduler plans no stop of ${left.id} on this node` };
-    return { losses: lossesOf(before, sceneOf(after, cib), { ...question, node }) };
+    return { losses: compareSimulations(before, sceneOf(after, cib), { ...options, node }) };
   };
 
   // A simulation does not record a shutdown lock, so a further transition would wrongly move the locked resources.
@@ -61,11 +61,11 @@ function locksAtShutdown({ options }: LiveCib): boolean {
   return pacemakerFlag(options.get('shutdown-lock') ?? '') === true;
 }
 
-type Stop = Pick<LossQuestion, 'losesQuorum'> & { readonly node: string };
-type Words = Pick<Reason, 'message' | 'remedy'>;
+type Stop = Pick<StopSimulationOptions, 'losesQuorum'> & { readonly node: string };
+type Explanation = Pick<Reason, 'message' | 'remedy'>;
 
 /** Compares two simulations, so that a resource that is down or moving anyway does not count against the stop. */
-function lossesOf(before: CrmView, after: Scene, stop: Stop): Loss[] {
+function compareSimulations(before: CrmView, after: Scene, stop: Stop): Loss[] {
   const runningBefore = wholeResources(before).filter(({ runsNowhere }) => !runsNowhere);
   const running = new Map(runningBefore.map(resource => [resource.id, resource]));
   const isLost = (resource: WholeResource) => {
@@ -76,17 +76,17 @@ function lossesOf(before: CrmView, after: Scene, stop: Stop): Loss[] {
   };
 
   const lost = after.resources.filter(isLost);
-  const heads = lost.filter(resource => !primariesOf(resource, after).some(([primary]) => isLost(primary)));
+  const roots = lost.filter(resource => !primariesOf(resource, after).some(([primary]) => isLost(primary)));
   const others = { ...after, hosts: after.hosts.filter(({ name }) => name !== stop.node) };
   return lost.map(resource => {
-    const isHead = heads.length === 0 || heads.includes(resource);
-    const { message: reason = '', remedy = '' } = isHead ? explain(resource, others, stop) : {};
+    const isRoot = roots.length === 0 || roots.includes(resource);
+    const { message: reason = '', remedy = '' } = isRoot ? explain(resource, others, stop) : {};
     const effect = resource.runsNowhere ? 'runs-nowhere' : 'loses-primary';
     return { resource: resource.id, names: resource.names, effect, reason, remedy };
   });
 }
 
-function explain(resource: WholeResource, others: Scene, { losesQuorum }: Stop): Words {
+function explain(resource: WholeResource, others: Scene, { losesQuorum }: Stop): Explanation {
   if (losesQuorum) return { message: 'the other nodes would have no quorum', remedy: '' };
   if (others.hosts.length === 0) return { message: 'the cluster has no other node', remedy: '' };
 
@@ -97,7 +97,7 @@ function explain(resource: WholeResource, others: Scene, { losesQuorum }: Stop):
     const message = `${joinNames(inStandby, mostNamed)} ${inStandby.length === 1 ? 'is' : 'are'} in standby`;
     return { message, remedy: `end the standby: ${leaveStandby(inStandby, others)}` };
   }
-  if (!resource.runsNowhere) return withoutSuccessor(resource, others);
+  if (!resource.runsNowhere) return explainNoPromotion(resource, others);
 
   const reason = reasonOf(resource, others);
   if (reason === onPurpose)
@@ -107,7 +107,7 @@ function explain(resource: WholeResource, others: Scene, { losesQuorum }: Stop):
   return reason ?? noReason;
 }
 
-function withoutSuccessor({ id, names }: WholeResource, { view, hosts }: Scene): Words {
+function explainNoPromotion({ id, names }: WholeResource, { view, hosts }: Scene): Explanation {
   const ban = view.promotionBans.find(
     candidate => names.includes(candidate.resource) && hosts.some(({ name }) => name === candidate.node),
   );

@@ -21,11 +21,11 @@ export function mayHaveMeasuredBan(node: string, view: CrmView): boolean {
 export function measuredBans(
   host: CrmNode,
   wanted: readonly WholeResource[],
-  scene: Scene,
+  snapshot: Scene,
   isSettled: boolean,
 ): Obstacle[] {
   if (isInStandby(host)) return [];
-  const { view, cib } = scene;
+  const { view, cib } = snapshot;
   return mandatoryBansOn(host.name, view).flatMap((ban): Obstacle[] => {
     const banned = wanted.filter(({ names }) => names.includes(ban.resource));
     const location = banned[0] && locationOfBan(ban.id, banned[0], cib);

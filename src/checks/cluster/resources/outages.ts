@@ -12,7 +12,7 @@ import { factsOf, type Proof, type Reason, type Scene } from './scene.ts';
  * How long muster gives a newly started clone to set its node attributes and promotion scores. Its agent does so within
  * a few monitor operations.
  */
-const settlesWithin: Milliseconds = 60_000;
+const settleTimeMs: Milliseconds = 60_000;
 
 export interface Moment {
   readonly isIdle: boolean;
@@ -21,22 +21,22 @@ export interface Moment {
 }
 
 /** Returns one warning for each root cause, not one for each resource that depends on it. */
-export function outagesOf(scene: Scene, { isIdle, now }: Moment): Obstacle[] {
-  const isProved: Record<Proof, boolean> = { always: true, idle: isIdle, settled: isIdle && isSettled(scene, now) };
-  const nothingServes = isIdle && !servesAnything(scene);
+export function outagesOf(snapshot: Scene, { isIdle, now }: Moment): Obstacle[] {
+  const isProved: Record<Proof, boolean> = { always: true, idle: isIdle, settled: isIdle && isSettled(snapshot, now) };
+  const nothingServes = isIdle && !servesAnything(snapshot);
   // Resources that are stopped during maintenance are no outage, because an administrator may be running the services
   // outside the cluster.
   const isOutage = ({ code, proof }: Reason) => nothingServes && isProved[proof] && code !== 'maintenance-left-on';
 
-  const causes = firstCauses(scene).filter(({ reason }) => isProved[reason.proof]);
+  const causes = firstCauses(snapshot).filter(({ reason }) => isProved[reason.proof]);
   const stopped = causes.map(cause => {
-    const resources = scene.resources.filter(({ id }) => cause.resources.includes(id));
+    const resources = snapshot.resources.filter(({ id }) => cause.resources.includes(id));
     const stopsService = resources.some(({ isFenceDevice }) => !isFenceDevice);
     return asObstacle(cause, resources, stopsService && (cause.isClusterWide || isOutage(cause.reason)));
   });
 
-  const unpromoted = clonesWithoutPrimary(scene).flatMap((clone): Obstacle[] => {
-    const reason = notPromoted(clone, scene);
+  const unpromoted = clonesWithoutPrimary(snapshot).flatMap((clone): Obstacle[] => {
+    const reason = notPromoted(clone, snapshot);
     const { code, message, remedy, command } = reason;
     if (causes.some(cause => cause.reason.message === message)) return [];
     const effect = `${clone.id} has no primary${isProved[reason.proof] ? '' : ' yet'}`;
@@ -57,8 +57,8 @@ export function outagesOf(scene: Scene, { isIdle, now }: Moment): Obstacle[] {
 }
 
 /** Returns one resource of each such clone, because the members of a cloned group are promoted together. */
-function clonesWithoutPrimary(scene: Scene): WholeResource[] {
-  const all = scene.resources.filter(resource => lacksPrimary(resource) && !staysUnpromoted(resource, scene));
+function clonesWithoutPrimary(snapshot: Scene): WholeResource[] {
+  const all = snapshot.resources.filter(resource => lacksPrimary(resource) && !staysUnpromoted(resource, snapshot));
   return [...Map.groupBy(all, ({ outerId }) => outerId).values()].flatMap(members => members.slice(0, 1));
 }
 
@@ -96,7 +96,7 @@ function servesAnything({ resources, cib, byName }: Scene): boolean {
 export function isSettled({ resources, cib }: Scene, now: Milliseconds): boolean {
   const clones = resources.filter(resource => !resource.runsNowhere && isCloned(resource));
   const starts = clones.flatMap(({ names }) => names.flatMap(name => cib.startedAt.get(name) ?? []));
-  return starts.every(at => Math.abs(now - at) > settlesWithin);
+  return starts.every(at => Math.abs(now - at) > settleTimeMs);
 }
 
 function asObstacle(cause: FirstCause, blamed: readonly WholeResource[], blocks: boolean): Obstacle {

@@ -9,27 +9,27 @@ import { hasPromoted, isActiveOn, stuckOn, type WholeResource } from './resource
 import { factsOf, onPurpose, primariesOf, type Reason, type Scene } from './scene.ts';
 
 /** Returns why the resource runs nowhere, or undefined if muster finds no reason. */
-export function reasonOf(resource: WholeResource, scene: Scene): Reason | typeof onPurpose | undefined {
-  const unpromoted = primariesOf(resource, scene).find(
+export function reasonOf(resource: WholeResource, snapshot: Scene): Reason | typeof onPurpose | undefined {
+  const unpromoted = primariesOf(resource, snapshot).find(
     ([required, need]) => need.role === 'promoted' && !hasPromoted(required),
   );
-  if (unpromoted) return notPromoted(unpromoted[0], scene);
+  if (unpromoted) return notPromoted(unpromoted[0], snapshot);
 
-  const exclusions = scene.hosts.map(host => exclusionOf(resource, host, scene));
+  const exclusions = snapshot.hosts.map(host => exclusionOf(resource, host, snapshot));
   const everywhere = exclusions.every(exclusion => exclusion !== undefined)
-    ? withoutNode(resource, exclusions)
+    ? explainNoEligibleNode(resource, exclusions)
     : undefined;
   if (everywhere === onPurpose) return onPurpose;
 
-  const hold = unmanaged(resource, scene) ?? locked(resource, scene);
+  const hold = explainUnmanaged(resource, snapshot) ?? explainShutdownLock(resource, snapshot);
   if (hold) return hold;
   if (everywhere) return everywhere;
 
   // A failure on one node can be the whole reason: with invalid parameters or `on-fail=stop`, Pacemaker keeps the
   // resource stopped on all nodes.
-  const failures = factsOf(resource, scene.failures);
+  const failures = factsOf(resource, snapshot.failures);
   if (failures.length > 0) return failed(resource, failures, 'idle');
-  return withoutCapacity(resource, scene);
+  return explainNoCapacity(resource, snapshot);
 }
 
 const scores = 'crm_simulate --live-check --show-scores';
@@ -39,37 +39,37 @@ export const repairHealth = [
   `cibadmin --query --xpath "//nvpair[starts-with(@name,'#health')]"`,
 ] as const;
 
-export const noReason = reasonWith(
+export const noReason = createReason(
   'resource-stopped',
   'pacemaker plans no start, and gives no reason',
   ['see the scores of the nodes', scores],
   'settled',
 );
 
-function reasonWith(
+function createReason(
   code: Reason['code'],
   message: string,
   step: readonly [words: string, command: string],
   proof: Reason['proof'],
 ): Reason {
-  const [words, command] = step;
-  return { code, message, command, remedy: `${words}: ${command}`, proof };
+  const [text, command] = step;
+  return { code, message, command, remedy: `${text}: ${command}`, proof };
 }
 
-function nodesOf(places: readonly { readonly node: string }[]): string {
+function formatNodes(places: readonly { readonly node: string }[]): string {
   return joinNames([...new Set(places.map(({ node }) => node))], mostNamed);
 }
 
 // The next functions explain a resource that has failed.
 
-const longestWords = 240;
+const maxAgentTextLength = 240;
 
 function describeFailures(failures: readonly Failure[]): string {
   const alike = Map.groupBy(failures, ({ resource, action, reason }) => [resource, action, reason].join('\0'));
   const sentences = [...alike.values()].flatMap(([first, ...others]) => {
     if (!first) return [];
-    const words = redactFileText(first.reason).slice(0, longestWords);
-    return `the ${first.action} of ${first.resource} failed on ${nodesOf([first, ...others])}${words && `: ${words}`}`;
+    const text = redactFileText(first.reason).slice(0, maxAgentTextLength);
+    return `the ${first.action} of ${first.resource} failed on ${formatNodes([first, ...others])}${text && `: ${text}`}`;
   });
   return shortList(sentences, 2, '; ');
 }
@@ -78,7 +78,7 @@ function describeFailures(failures: readonly Failure[]): string {
  * Returns the command that clears a resource's failures. Fence devices get crm_resource, because pcs handles them under
  * another subcommand.
  */
-function cleanupOf({ id, isFenceDevice }: WholeResource): string {
+function formatCleanupCommand({ id, isFenceDevice }: WholeResource): string {
   return isFenceDevice
     ? `crm_resource --cleanup --resource ${shellQuote(id)}`
     : `pcs resource cleanup ${shellQuote(id)}`;
@@ -89,34 +89,34 @@ function seeDetails({ id }: WholeResource, node: string): string {
 }
 
 export function failed(resource: WholeResource, failures: readonly Failure[], proof: Reason['proof']): Reason {
-  const words = `${seeDetails(resource, failures[0]?.node ?? '')}; fix that error; then`;
-  return reasonWith('resource-failed', describeFailures(failures), [words, cleanupOf(resource)], proof);
+  const text = `${seeDetails(resource, failures[0]?.node ?? '')}; fix that error; then`;
+  return createReason('resource-failed', describeFailures(failures), [text, formatCleanupCommand(resource)], proof);
 }
 
 /**
  * Explains a failed resource that Pacemaker does not recover, because it is blocked or unmanaged. The suggested cleanup
  * is safe, because Pacemaker checks whether the resource still runs before starting another copy.
  */
-export function blocked(resource: WholeResource, scene: Scene): Reason {
+export function blocked(resource: WholeResource, snapshot: Scene): Reason {
   const nodes = stuckOn(resource);
-  const failures = factsOf(resource, scene.failures).filter(({ node }) => nodes.includes(node));
+  const failures = factsOf(resource, snapshot.failures).filter(({ node }) => nodes.includes(node));
   const message = describeFailures(failures) || `${resource.id} has failed`;
-  const isOnHold = !resource.instances.some(({ blocked }) => blocked) || scene.view.maintenanceMode;
-  const hold = isOnHold ? unmanaged(resource, scene) : undefined;
+  const isOnHold = !resource.instances.some(({ blocked }) => blocked) || snapshot.view.maintenanceMode;
+  const hold = isOnHold ? explainUnmanaged(resource, snapshot) : undefined;
   if (hold) return { ...hold, message: `${message}, and ${hold.message}` };
 
-  const words = `do not start it on another node; ${seeDetails(resource, joinNames(nodes, mostNamed))}; stop it there by hand; then`;
+  const text = `do not start it on another node; ${seeDetails(resource, joinNames(nodes, mostNamed))}; stop it there by hand; then`;
   const whole = `${message}; pacemaker has blocked it, and does not recover it`;
-  return reasonWith('resource-blocked', whole, [words, cleanupOf(resource)], 'always');
+  return createReason('resource-blocked', whole, [text, formatCleanupCommand(resource)], 'always');
 }
 
 // The next functions explain a resource that an administrator has switched off for a while.
 
-function unmanaged({ names, instances }: WholeResource, { view, cib }: Scene): Reason | undefined {
-  const left = (message: string, command: string) =>
-    reasonWith('maintenance-left-on', message, ['when the maintenance is over', command], 'always');
+function explainUnmanaged({ names, instances }: WholeResource, { view, cib }: Scene): Reason | undefined {
+  const leftInMaintenance = (message: string, command: string) =>
+    createReason('maintenance-left-on', message, ['when the maintenance is over', command], 'always');
   if (view.maintenanceMode)
-    return left('the cluster is in maintenance mode', 'pcs property set maintenance-mode=false');
+    return leftInMaintenance('the cluster is in maintenance mode', 'pcs property set maintenance-mode=false');
   if (instances.every(({ managed }) => managed)) return undefined;
 
   const withMeta = (key: string, value: boolean) =>
@@ -124,43 +124,47 @@ function unmanaged({ names, instances }: WholeResource, { view, cib }: Scene): R
   const inMaintenance = withMeta('maintenance', true);
   if (inMaintenance !== undefined) {
     const command = `crm_resource --resource ${shellQuote(inMaintenance)} --meta --delete-parameter maintenance`;
-    return left(`${inMaintenance} is in maintenance`, command);
+    return leftInMaintenance(`${inMaintenance} is in maintenance`, command);
   }
   const id = withMeta('is-managed', false);
-  if (id !== undefined) return left(`${id} is unmanaged`, `pcs resource manage ${shellQuote(id)}`);
+  if (id !== undefined) return leftInMaintenance(`${id} is unmanaged`, `pcs resource manage ${shellQuote(id)}`);
 
   // If no setting of the resource makes it unmanaged, a node in maintenance may. Pacemaker stops managing every
   // resource with recorded operations on such a node.
   const node = view.nodes.find(({ maintenance }) => maintenance)?.name;
-  if (node !== undefined) return left(`node ${node} is in maintenance`, `pcs node unmaintenance ${shellQuote(node)}`);
-  return left('the defaults make resources unmanaged', 'crm_attribute --type rsc_defaults --name is-managed --delete');
+  if (node !== undefined)
+    return leftInMaintenance(`node ${node} is in maintenance`, `pcs node unmaintenance ${shellQuote(node)}`);
+  return leftInMaintenance(
+    'the defaults make resources unmanaged',
+    'crm_attribute --type rsc_defaults --name is-managed --delete',
+  );
 }
 
-function locked({ id }: WholeResource, { cib }: Scene): Reason | undefined {
+function explainShutdownLock({ id }: WholeResource, { cib }: Scene): Reason | undefined {
   const node = cib.lockedTo.get(id);
   if (node === undefined || pacemakerFlag(cib.options.get('shutdown-lock') ?? '') !== true) return undefined;
   const message = `shutdown-lock keeps ${id} for ${node}, where it ran before that node was shut down`;
   const command = `crm_resource --refresh --resource ${shellQuote(id)} --node ${shellQuote(node)}`;
-  return reasonWith('resource-no-node', message, [`start ${node}, or let it run elsewhere`, command], 'idle');
+  return createReason('resource-no-node', message, [`start ${node}, or let it run elsewhere`, command], 'idle');
 }
 
 // The next functions explain a resource that is stopped because a clone it needs is promoted nowhere, or because no
 // node has capacity left.
 
-export function notPromoted(primary: WholeResource, scene: Scene): Reason {
-  const hold = unmanaged(primary, scene);
+export function notPromoted(primary: WholeResource, snapshot: Scene): Reason {
+  const hold = explainUnmanaged(primary, snapshot);
   if (hold) return hold;
-  const failures = factsOf(primary, scene.failures).filter(({ action }) => action === 'promote');
+  const failures = factsOf(primary, snapshot.failures).filter(({ action }) => action === 'promote');
   if (failures.length > 0) return failed(primary, failures, 'idle');
   const { id } = primary;
-  const ban = scene.view.promotionBans.find(
+  const ban = snapshot.view.promotionBans.find(
     candidate =>
       candidate.isMandatory && primary.names.includes(candidate.resource) && isActiveOn(candidate.node, primary),
   );
   if (ban) {
     const banned = `${id} is promoted on no node, and the constraint ${ban.id} forbids that on ${ban.node}`;
     const command = `crm_resource --constraints --resource ${shellQuote(ban.resource)}`;
-    return reasonWith(
+    return createReason(
       'resource-not-promoted',
       banned,
       [`check the replication of ${id}; see its constraints`, command],
@@ -168,16 +172,16 @@ export function notPromoted(primary: WholeResource, scene: Scene): Reason {
     );
   }
   const message = `${id} is promoted on no node. Its agent decides that, and often waits for data that is up to date`;
-  const words = `check the replication of ${id}; see the promotion scores`;
-  return reasonWith('resource-not-promoted', message, [words, scores], 'settled');
+  const text = `check the replication of ${id}; see the promotion scores`;
+  return createReason('resource-not-promoted', message, [text, scores], 'settled');
 }
 
-function withoutCapacity({ id, names }: WholeResource, { cib }: Scene): Reason | undefined {
+function explainNoCapacity({ id, names }: WholeResource, { cib }: Scene): Reason | undefined {
   const strategy = cib.options.get('placement-strategy') ?? 'default';
   if (strategy === 'default' || !names.some(name => cib.withUtilization.has(name))) return undefined;
   const message = `no node that may run ${id} has enough capacity left for its utilization`;
-  const words = `raise the capacity of a node, or lower the utilization of ${id}; to compare them`;
-  return reasonWith('resource-no-node', message, [words, 'crm_simulate --live-check --show-utilization'], 'idle');
+  const text = `raise the capacity of a node, or lower the utilization of ${id}; to compare them`;
+  return createReason('resource-no-node', message, [text, 'crm_simulate --live-check --show-utilization'], 'idle');
 }
 
 // The rest of this file explains a resource that is allowed on none of the nodes.
@@ -191,15 +195,18 @@ const ranking: readonly Exclusion['by'][] = [
   ...(['offline', 'rival', 'location', 'opt-in', 'partner'] as const),
 ];
 
-function withoutNode(resource: WholeResource, exclusions: readonly Exclusion[]): Reason | typeof onPurpose | undefined {
+function explainNoEligibleNode(
+  resource: WholeResource,
+  exclusions: readonly Exclusion[],
+): Reason | typeof onPurpose | undefined {
   // A standby is not the reason if only a negative colocation keeps the resource from another node.
   const hasRival = exclusions.some(({ by }) => by === 'rival');
-  const telling = hasRival ? exclusions.filter(({ by }) => by !== 'standby') : exclusions;
-  const [first] = telling.toSorted((exclusion, other) => ranking.indexOf(exclusion.by) - ranking.indexOf(other.by));
+  const relevant = hasRival ? exclusions.filter(({ by }) => by !== 'standby') : exclusions;
+  const [first] = relevant.toSorted((exclusion, other) => ranking.indexOf(exclusion.by) - ranking.indexOf(other.by));
   if (!first) return undefined;
 
   const alike = exclusions.filter(({ by }) => by === first.by);
-  const nodes = nodesOf(alike);
+  const nodes = formatNodes(alike);
   const others = alike.length < exclusions.length ? '; no other node may run it' : '';
   const node = shellQuote(first.node);
 
@@ -215,7 +222,7 @@ function withoutNode(resource: WholeResource, exclusions: readonly Exclusion[]):
       );
     case 'move': {
       const message = `a move or ban has left a constraint that keeps ${first.resource} from ${nodes}${others}`;
-      return reasonWith(
+      return createReason(
         'resource-banned',
         message,
         ['remove it', `pcs resource clear ${shellQuote(first.resource)}`],
@@ -225,13 +232,13 @@ function withoutNode(resource: WholeResource, exclusions: readonly Exclusion[]):
     case 'rule': {
       const { id, attributes } = first.location;
       const message = `the rule of ${id} keeps ${first.resource} from ${nodes}, because of the node attribute ${joinNames(attributes)}${others}`;
-      const words = 'repair what sets that attribute; see its values';
-      return reasonWith('resource-banned', message, [words, 'crm_mon --one-shot --show-node-attributes'], 'settled');
+      const text = 'repair what sets that attribute; see its values';
+      return createReason('resource-banned', message, [text, 'crm_mon --one-shot --show-node-attributes'], 'settled');
     }
     case 'location': {
       const { id } = first.location;
       const message = `location constraints keep ${first.resource} from ${nodes}${others}`;
-      return reasonWith(
+      return createReason(
         'resource-banned',
         message,
         [`if it may run on ${first.node}`, `pcs constraint delete ${shellQuote(id)}`],
@@ -242,7 +249,7 @@ function withoutNode(resource: WholeResource, exclusions: readonly Exclusion[]):
       const id = resource.outerId;
       const message = `symmetric-cluster is off, and no location constraint allows a node for ${id}`;
       const command = `crm_resource --move --resource ${shellQuote(id)} --node ${node}`;
-      return reasonWith('resource-banned', message, ['add such a constraint, for example with', command], 'idle');
+      return createReason('resource-banned', message, ['add such a constraint, for example with', command], 'idle');
     }
     case 'rival':
     case 'partner': {
@@ -251,7 +258,7 @@ function withoutNode(resource: WholeResource, exclusions: readonly Exclusion[]):
           ? `keeps ${resource.id} from ${first.other}, which runs on ${nodes}`
           : `ties ${resource.id} to ${first.other}`;
       const command = `crm_resource --constraints --resource ${shellQuote(resource.id)}`;
-      return reasonWith(
+      return createReason(
         'resource-banned',
         `a colocation ${tie}${others}`,
         ['add a node, or change the constraints', command],
@@ -259,23 +266,23 @@ function withoutNode(resource: WholeResource, exclusions: readonly Exclusion[]):
       );
     }
     case 'maintenance':
-      return reasonWith(
+      return createReason(
         'maintenance-left-on',
         `pacemaker starts nothing on ${nodes} during maintenance`,
         ['when the maintenance is over', `pcs node unmaintenance ${node}`],
         'always',
       );
     case 'offline':
-      return reasonWith(
+      return createReason(
         'resource-no-node',
         `the cluster does not run on ${nodes}${others}`,
         [`start ${first.node}, and run there`, 'muster up'],
         'idle',
       );
     case 'health':
-      return reasonWith('resource-no-node', `the health of ${nodes} is red${others}`, repairHealth, 'always');
+      return createReason('resource-no-node', `the health of ${nodes} is red${others}`, repairHealth, 'always');
     case 'unfencing':
-      return reasonWith(
+      return createReason(
         'resource-no-node',
         `the unfencing of ${nodes} has failed${others}`,
         ['see why: stonith_admin --history "*"; repair the fence device; then', `stonith_admin --unfence ${node}`],

@@ -51,12 +51,12 @@ const isId = (name: string): boolean => !/^\d+$/.test(name);
  * resources, such as container and address, do.
  */
 function isAlive(instances: readonly ClusterResource[]): boolean {
-  if (instances.some(isChanging)) return true;
-  const replicas = Map.groupBy(instances, (instance, place) => instance.replica ?? place);
+  if (instances.some(isChangingRole)) return true;
+  const replicas = Map.groupBy(instances, (instance, index) => instance.replica ?? index);
   return [...replicas.values()].some(parts => parts.every(isActive));
 }
 
-export function isChanging({ role }: ClusterResource): boolean {
+function isChangingRole({ role }: ClusterResource): boolean {
   return role.endsWith('ing');
 }
 
@@ -80,7 +80,7 @@ export function isActiveOn(node: string, { instances }: WholeResource): boolean 
 /** True for a promotable clone that runs without a primary, unless an instance is just changing its role. */
 export function lacksPrimary(resource: WholeResource): boolean {
   const { instances, runsNowhere, isDisabled } = resource;
-  if (runsNowhere || isDisabled || hasPromoted(resource) || instances.some(isChanging)) return false;
+  if (runsNowhere || isDisabled || hasPromoted(resource) || instances.some(isChangingRole)) return false;
   return instances.some(({ role }) => roleOf(role) === 'unpromoted');
 }
 

@@ -31,14 +31,14 @@ export function sceneOf(
   const resources = wholeResources(view);
   const entries = resources.flatMap(resource => resource.names.map(name => ({ name, resource })));
   const groups = Map.groupBy(entries, ({ name }) => name);
-  const ofBundles = new Set(view.resources.flatMap(({ id, replica }) => (replica === undefined ? [] : id)));
+  const bundleNodes = new Set(view.resources.flatMap(({ id, replica }) => (replica === undefined ? [] : id)));
 
   return {
     view,
     cib,
     resources,
     byName: new Map([...groups].map(([name, own]) => [name, own.map(({ resource }) => resource)])),
-    hosts: view.nodes.filter(({ name }) => !ofBundles.has(name)),
+    hosts: view.nodes.filter(({ name }) => !bundleNodes.has(name)),
     failures: Map.groupBy(failures, ({ resource }) => resource),
     failCounts: Map.groupBy(view.failCounts, ({ resource }) => resource),
     bans: Map.groupBy(view.bans, ({ resource }) => resource),

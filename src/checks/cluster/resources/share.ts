@@ -14,7 +14,7 @@ import { primariesOf, type Reason, type Scene } from './scene.ts';
 /** Maps the id of a `systemd:` resource to its unit, if systemd cannot load that on this node. */
 export type MissingUnits = ReadonlyMap<string, UnitState>;
 
-type Words = Pick<Reason, 'message' | 'remedy' | 'command'>;
+type Explanation = Pick<Reason, 'message' | 'remedy' | 'command'>;
 
 const warning = { severity: 'warning', blocks: false } as const;
 
@@ -32,37 +32,46 @@ export function showsTroubleOn(node: string, view: CrmView): boolean {
   return view.failures.some(failure => failure.node === node && (failure.isHard || failure.action === 'start'));
 }
 
-export function shareOf(node: string, scene: Scene, missingUnits: MissingUnits, isSettled: boolean): Obstacle[] {
-  const host = scene.hosts.find(({ name, online }) => name === node && online);
+export function shareOf(node: string, snapshot: Scene, missingUnits: MissingUnits, isSettled: boolean): Obstacle[] {
+  const host = snapshot.hosts.find(({ name, online }) => name === node && online);
   if (host === undefined) return [];
 
-  const running = scene.resources.filter(resource => !resource.runsNowhere && !resource.isDisabled);
-  const meant = running.filter(resource => isMeantFor(host, resource, scene));
-  const wanted = runningElsewhere(node, meant);
+  const running = snapshot.resources.filter(resource => !resource.runsNowhere && !resource.isDisabled);
+  const eligible = running.filter(resource => isMeantFor(host, resource, snapshot));
+  const wanted = runningElsewhere(node, eligible);
   const barred = wanted.flatMap((resource): Obstacle[] => {
-    const words = whyNotHere(resource, host, scene, missingUnits);
-    if (words === undefined) return [];
-    const { message, remedy, command } = words;
+    const explanation = explainNoFailover(resource, host, snapshot, missingUnits);
+    if (explanation === undefined) return [];
+    const { message, remedy, command } = explanation;
     const effect = `${host.standby_onfail ? 'no resource can' : `${resource.id} cannot`} run on this node`;
     return [
       { code: 'resource-not-here', ...warning, effect, message, remedy, command, notHere: serviceNames([resource]) },
     ];
   });
-  return [...unhealthy(host, wanted, scene), ...barred, ...measuredBans(host, meant, scene, isSettled)];
+  return [
+    ...describeRedHealth(host, wanted, snapshot),
+    ...barred,
+    ...measuredBans(host, eligible, snapshot, isSettled),
+  ];
 }
 
 /** False if the configuration keeps the resource from this node, or one that it must run with. */
-export function isMeantFor(host: CrmNode, resource: WholeResource, scene: Scene): boolean {
+export function isMeantFor(host: CrmNode, resource: WholeResource, snapshot: Scene): boolean {
   const tied = new Set([resource]);
   for (const member of tied) {
-    if (isLasting(exclusionOf(member, host, scene))) return false;
-    for (const [partner, { needsSameNode }] of primariesOf(member, scene)) if (needsSameNode) tied.add(partner);
+    if (isLasting(exclusionOf(member, host, snapshot))) return false;
+    for (const [partner, { needsSameNode }] of primariesOf(member, snapshot)) if (needsSameNode) tied.add(partner);
   }
   return true;
 }
 
-function whyNotHere(resource: WholeResource, host: CrmNode, scene: Scene, missing: MissingUnits): Words | undefined {
-  const failure = barringFailure(resource, host, scene);
+function explainNoFailover(
+  resource: WholeResource,
+  host: CrmNode,
+  snapshot: Scene,
+  missing: MissingUnits,
+): Explanation | undefined {
+  const failure = barringFailure(resource, host, snapshot);
   // A node that only votes stays in standby, and has none of the software.
   if (isInStandby(host) && (failure === undefined || failure.action === 'probe')) return undefined;
   if (failure) return failed(resource, [failure], 'always');
@@ -79,17 +88,17 @@ function whyNotHere(resource: WholeResource, host: CrmNode, scene: Scene, missin
   return { message, remedy: `install or repair that unit; then check it: ${command}`, command };
 }
 
-function unhealthy(host: CrmNode, wanted: readonly WholeResource[], { cib, resources }: Scene): Obstacle[] {
+function describeRedHealth(host: CrmNode, wanted: readonly WholeResource[], { cib, resources }: Scene): Obstacle[] {
   if (host.health !== 'red' || wanted.length === 0) return [];
   // With these strategies, crm_mon calls any negative score red, although other scores may outweigh it.
   const isWeighed = /^(progressive|custom)$/i.test(cib.options.get('node-health-strategy') ?? '');
   const isExempt = ({ names }: WholeResource) => names.some(name => cib.meta.get(name)?.has('allow-unhealthy-nodes'));
   if (isWeighed && resources.some(resource => isActiveOn(host.name, resource) && !isExempt(resource))) return [];
 
-  const [words, command] = repairHealth;
+  const [explanation, command] = repairHealth;
   const effect = 'the health of this node keeps resources away';
   const message = `the health of ${host.name} is red`;
-  const remedy = `${words}: ${command}`;
+  const remedy = `${explanation}: ${command}`;
   return [{ code: 'node-unhealthy', ...warning, effect, message, remedy, command, notHere: serviceNames(wanted) }];
 }
 
