@@ -1,0 +1,7 @@
+/** Works like `flatMap` for an asynchronous function, which it calls for all items in parallel. */
+export async function collect<Item, Mapped>(
+  items: readonly Item[],
+  map: (item: Item) => Promise<readonly Mapped[]>,
+): Promise<Mapped[]> {
+  return (await Promise.all(items.map(map))).flat();
+}
