@@ -14,7 +14,7 @@ export const mostFailed = 10;
 
 export async function failedUnits(
   shown: readonly string[],
-  { ports, signal, isBrief }: Inspection,
+  { ports, signal, isBrief }: Pick<Inspection, 'ports' | 'signal' | 'isBrief'>,
 ): Promise<FailedUnit[]> {
   const found: FailedUnit[] = [];
   for (const unit of await otherFailedUnits(shown, ports)) {

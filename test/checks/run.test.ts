@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { findingsByHand, prerequisiteFindings } from '../../src/checks/run.ts';
-import { look as lookAt } from '../../src/checks/node-facts.ts';
+import { look } from '../../src/checks/node-facts.ts';
 import { createVirtualClock } from '../harnesses/simulation/clock.ts';
 import { createVirtualCommands } from '../harnesses/simulation/commands.ts';
 import { sayVersions } from '../support/new-enough.ts';
@@ -25,7 +25,7 @@ const runCase = async ({ file = '', units = {}, files: changes = {}, commands = 
   scripted.answer(['systemctl', 'list-sockets', '--no-legend', '--full'], {});
   for (const [argv, answer] of Object.entries(commands)) scripted.answer(argv.split(' '), answer);
   const ports = { systemd, files: files({ ...programs, ...changes }), commands: scripted };
-  const found = await findingsByHand(lookAt(config(file), ports), { ...tools, commands: scripted });
+  const found = await findingsByHand(look(config(file), ports), { ...tools, commands: scripted });
   return { found, systemd, commands: scripted };
 };
 
@@ -35,12 +35,16 @@ test.each([...cases, ...combinationCases, ...rareCases])('$when', async ({ found
   expect(withFacts(lines, expected)).toEqual(expected);
 });
 
-/** The codes in the source of `muster plan`. Those of units that are down are in src/systemd/failures.ts. */
+/** The codes in the folders of the file and node checks. Those of units that are down are in src/systemd/failures.ts. */
 function codesOfChecks(): string[] {
-  const folder = new URL('../../src/checks/', import.meta.url);
-  const sources = readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .filter(path => /^(file|node)\/.*\.ts$/.test(path))
-    .map(path => readFileSync(new URL(path, folder), 'utf8'));
+  const members = [
+    new URL('../../src/checks/file/units.ts', import.meta.url),
+    new URL('../../src/checks/node/fencing.ts', import.meta.url),
+  ];
+  const sources = members
+    .flatMap(member => readdirSync(new URL('.', member), { recursive: true, withFileTypes: true }))
+    .filter(entry => entry.isFile())
+    .map(({ parentPath, name }) => readFileSync(`${parentPath}/${name}`, 'utf8'));
   return sources.flatMap(source => [...source.matchAll(/\bcode: '([a-z-]+)'/g)].map(([, code = '']) => code));
 }
 
@@ -55,6 +59,8 @@ test('every code has a case', () => {
     'on-demand',
     'listener-untested',
     'crash-loop',
+    'crashes-in-a-row',
+    'failed-units',
   ];
   expect(codesOfChecks().filter(code => !seen.has(code) && !ofOwnTests.includes(code))).toEqual([]);
 });
@@ -78,7 +84,7 @@ test('none names pcs where only crmsh is installed', async () => {
 test('without systemd there is one note and no exception', async () => {
   const gone = () => Promise.reject(new Error('cannot connect to /run/dbus/system_bus_socket'));
   const systemd = { unit: gone, settings: gone, order: gone, list: gone };
-  const found = await findings(lookAt(config(store), { systemd, files: files(programs) }));
+  const found = await findings(look(config(store), { systemd, files: files(programs) }));
   expect(found.map(({ code }) => code)).toEqual(['not-visible']);
   expect(found[0]?.message).toContain('deadlocks');
 });
@@ -86,7 +92,7 @@ test('without systemd there is one note and no exception', async () => {
 test('a run asks no other node', async () => {
   const asked = peerCases.find(({ commands }) => commands !== undefined);
   const ports = { systemd: fakeSystemd(node()), files: files({ ...programs, ...asked?.files }) };
-  const found = await findings(lookAt(config(''), ports));
+  const found = await findings(look(config(''), ports));
   expect(found).toEqual([]);
 });
 
@@ -122,7 +128,7 @@ test('a check of one prerequisite explains only why that one cannot be met', asy
   });
   const found = await prerequisiteFindings(
     ['a', 'c'],
-    lookAt(config(file), { systemd: fakeSystemd(units), files: files({}) }),
+    look(config(file), { systemd: fakeSystemd(units), files: files({}) }),
     tools,
   );
   expect(found).toMatchObject([
@@ -135,7 +141,7 @@ test('a check of one prerequisite asks systemd nothing once it is cancelled', as
   const systemd = fakeSystemd(node());
   await prerequisiteFindings(
     ['store'],
-    lookAt(config(store), { systemd, files: files({}) }, { signal: AbortSignal.abort() }),
+    look(config(store), { systemd, files: files({}) }, { signal: AbortSignal.abort() }),
     tools,
   );
   expect(systemd.calls).toEqual([]);

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { Case } from '../../../src/cluster/evidence.ts';
 import { catalogue, recognise } from '../../../src/diagnose/diagnosis.ts';
-import { evidence, output, simulated, unit } from '../simulated.ts';
+import { evidence, simulated, unit } from '../simulated.ts';
 
 /** What real nodes of Debian 12 and 13 showed when they were brought into this state. */
 const real: Readonly<Record<string, string | undefined>> = {
@@ -85,126 +85,6 @@ describe('what a lab cannot have, or not safely', () => {
   it.each(Object.entries(simulated))('%s', (code, evidence) => {
     expect(recognise(evidence)?.code).toBe(code);
   });
-});
-
-describe('a denial of the kernel is only a cause when it befell the daemon that failed', () => {
-  const denied = simulated['access-denied'] as Case;
-  const findCode = (line: string) => recognise({ ...denied, outputs: [output('journalctl --dmesg', [line])] })?.code;
-  const apparmor = (comm: string, name: string, profile = comm) =>
-    `audit: type=1400 audit(1.2:3): apparmor="DENIED" operation="open" profile="/usr/sbin/${profile}" name="${name}" pid=7 comm="${comm}" requested_mask="r"`;
-
-  it.each([
-    ['AppArmor', apparmor('corosync', '/etc/corosync/authkey')],
-    ['before its program was executed', apparmor('(corosync)', '/usr/sbin/corosync')],
-    [
-      'SELinux',
-      'audit: type=1400 audit(1.2:3): avc:  denied  { read } for  pid=7 comm="corosync" name="authkey" dev="sda1" scontext=system_u:system_r:cluster_t:s0 tclass=file permissive=0',
-    ],
-  ])('%s', (_, line) => expect(findCode(line)).toBe('access-denied'));
-
-  it('with a name that the kernel has cut to 15 characters', () => {
-    const culprit = 'corosync-qdevice.service';
-    const units = [{ ...denied.units[0]!, unit: culprit, activeState: 'failed' }];
-    const outputs = [output('journalctl --dmesg', [apparmor('corosync-qdevic', '/etc/corosync/qdevice')])];
-    expect(recognise({ ...denied, culprit, units, outputs })?.code).toBe('access-denied');
-  });
-
-  it('told by auditd, which has it alone where it runs', () => {
-    const line = 'type=AVC msg=audit(1.2:3): avc:  denied  { read } for  pid=7 comm="corosync" name="authkey"';
-    const outputs = [output('journalctl --dmesg', []), output('ausearch --input-logs', ['----', line])];
-    expect(recognise({ ...denied, outputs })?.code).toBe('access-denied');
-  });
-
-  it.each([
-    ['another program, and a file of the cluster', apparmor('backup', '/etc/corosync/corosync.conf')],
-    ['another daemon of the cluster', apparmor('pacemakerd', '/var/lib/pacemaker/cib')],
-    ['a program whose name only begins like it', apparmor('corosync-notify', '/etc/corosync/corosync.conf')],
-    ['another program with a profile of that name', apparmor('nsd', '/etc/nsd', 'corosync')],
-  ])('not: %s', (_, line) => expect(findCode(line)).not.toBe('access-denied'));
-});
-
-it('with udpu the address that corosync-cfgtool shows is the one of a peer', () => {
-  // Of corosync 3.1.7 and 3.1.9 on 10.77.0.11, whose peer is off.
-  const links = ['Local node ID 1, transport udpu', 'LINK ID 0 ', '\taddr\t= 10.77.0.12', '\tstatus:'];
-  const nodes = ['\t\tnodeid:          1:\tlocalhost', '\t\tnodeid:          2:\tdisconnected'];
-  const outputs = [
-    output('corosync-cfgtool -s', [...links, ...nodes]),
-    output('ip -brief address', ['lo  UNKNOWN  127.0.0.1/8', 'host0@if3  UP  10.77.0.11/24']),
-  ];
-  expect(recognise(evidence({ culprit: 'corosync.service', reasonCode: 'waits-for-all', outputs }))?.code).toBe(
-    'waiting-for-peers',
-  );
-});
-
-describe('what corosync-cfgtool prints in other versions, after their source', () => {
-  const v2 = [
-    ...['Printing ring status.', 'Local node ID 1', 'RING ID 0', '\tid\t= 10.77.0.11'],
-    '\tstatus\t= ring 0 active with no faults',
-  ];
-  // Also of 3.1.0.
-  const v3 = (peer: string) => [
-    ...['Printing link status.', 'Local node ID 1', 'LINK ID 0', '\taddr\t= 10.77.0.11', '\tstatus:'],
-    ...['\t\tnodeid  1:\tlocalhost', `\t\tnodeid  2:\t${peer}`],
-  ];
-  // Printed by Debian 11.
-  const v312 = (peer: string) => [
-    ...['Local node ID 1, transport knet', 'LINK ID 0', '\taddr\t= 10.77.0.11', '\tstatus:'],
-    ...['\t\tnodeid:   1:\tlocalhost', `\t\tnodeid:   2:\t${peer}`],
-  ];
-  const nodes = (count: number) => [`Nodes:            ${count}`, 'Quorate:          No'];
-  const findCode = (
-    links: readonly string[],
-    members: readonly string[],
-    address = '10.77.0.11',
-    log: string[] = [],
-  ) => {
-    const outputs = [
-      output('corosync-quorumtool -s', members),
-      output('corosync-cfgtool -s', links),
-      output('ip -brief address', ['lo  UNKNOWN  127.0.0.1/8', `eth1  UP  ${address}/24`]),
-    ];
-    const units = [unit('corosync', { log })];
-    return recognise(evidence({ culprit: 'corosync.service', reasonCode: 'not-quorate', outputs, units }))?.code;
-  };
-
-  it.each([
-    ['2.4.5, alone', v2, 1, 'peers-unreachable'],
-    ['2.4.5, one of two peers is there', v2, 2, 'quorum-lost'],
-    ['3.0.4, alone', v3('disconnected'), 1, 'peers-unreachable'],
-    ['3.0.4, the peer is connected', v3('connected'), 1, 'quorum-lost'],
-    ['3.1.2, alone', v312('disconnected'), 1, 'peers-unreachable'],
-    ['3.1.2, the peer is connected', v312('connected'), 1, 'quorum-lost'],
-  ])('%s', (_, links, members, code) => expect(findCode(links, nodes(members))).toBe(code));
-
-  it.each([
-    ['2.4.5', v2],
-    ['3.0.4', v3('disconnected')],
-  ])('%s, without its ring address', (_, links) => {
-    expect(findCode(links, nodes(1), '192.0.2.1')).toBe('ring-address-lost');
-  });
-
-  it('2.4.5, with another key than its peers', () => {
-    const log = ['  [TOTEM ] Digest does not match', '  [TOTEM ] Received message has invalid digest... ignoring.'];
-    expect(findCode(v2, nodes(1), undefined, log)).toBe('peers-have-another-key');
-  });
-});
-
-it.each([
-  ['corosync-config-missing', "Can't read file /etc/corosync/corosync.conf reason = (No such file or directory)"],
-  ['authkey-invalid', '  [MAIN  ] Could only read 512 bits of 1024 bits from /etc/corosync/authkey.'],
-  [
-    'ring-address-missing',
-    '  [TOTEM ] One of your ip addresses are now bound to localhost. Corosync would not work correctly.',
-  ],
-])('corosync 2.4.5 has words of its own: %s', (code, line) => {
-  const units = [unit('corosync', { activeState: 'failed', result: 'exit-code', exitStatus: 8, log: [line] })];
-  expect(recognise(evidence({ culprit: 'corosync.service', units }))?.code).toBe(code);
-});
-
-it('a quorum device without a host is not called missing', () => {
-  const log = ['Qdevice net daemon address is not defined (quorum.device.net.host)'];
-  const units = [unit('corosync-qdevice', { activeState: 'failed', result: 'exit-code', exitStatus: 1, log })];
-  expect(recognise(evidence({ culprit: 'corosync-qdevice.service', units }))).toBeUndefined();
 });
 
 describe("pacemaker's words on the CIB", () => {

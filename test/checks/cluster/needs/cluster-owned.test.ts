@@ -1,0 +1,19 @@
+import { expect, test } from 'vitest';
+import { isClusterUnit } from '../../../../src/checks/cluster/needs/cluster-owned.ts';
+import { cibPath } from '../../../../src/cluster/cib.ts';
+import { cib, primitive } from '../../support/cib.ts';
+import { factsWith } from '../../support/looked.ts';
+
+test.each([
+  ['corosync.service', true],
+  ['mariadb.service', true],
+  ['shared.mount', true],
+  ['local.mount', false],
+  ['cron.service', false],
+])('%s belongs to a cluster that runs MySQL: %s', async (name, expected) => {
+  const files = {
+    [cibPath]: cib(primitive('db', 'ocf:heartbeat:mysql')),
+    '/etc/fstab': '/dev/sdb /shared gfs2 _netdev\n/dev/sdc /local xfs defaults\n',
+  };
+  expect(await isClusterUnit(name, factsWith({ files }))).toBe(expected);
+});

@@ -1,0 +1,13 @@
+import { expect, test } from 'vitest';
+import { checks } from '../../src/checks/list.ts';
+import { factsWith } from './support/looked.ts';
+import { findings } from './support/start-findings.ts';
+
+test('no two checks share a subject, which is their key in the cache', () => {
+  expect(new Set(checks.map(({ subject }) => subject)).size).toBe(checks.length);
+});
+
+test('a wildcard is only a warning during muster up', async () => {
+  const facts = factsWith({ file: 'prerequisites: { data: { path: "/srv/*" } }' });
+  expect(await findings(facts)).toContainEqual(expect.objectContaining({ code: 'not-a-pattern', severity: 'warning' }));
+});

@@ -1,0 +1,14 @@
+import { expect, test } from 'vitest';
+import { checkClusterMounts } from '../../../src/checks/node/cluster-mounts.ts';
+import { factsWith } from '../support/looked.ts';
+
+test.each([
+  ['_netdev', ['mount-needs-cluster']],
+  ['x-systemd.automount', []],
+])('a mount after pacemaker with the option %s gets the warnings %j', async (option, expected) => {
+  const facts = factsWith({
+    files: { '/etc/fstab': `/dev/sdb /srv xfs ${option}` },
+    units: { 'srv.mount': { after: ['pacemaker.service'] } },
+  });
+  expect((await checkClusterMounts(facts)).map(({ code }) => code)).toEqual(expected);
+});

@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest';
+import { isPassive, unitsStartedBy, unwrap } from '../../../src/checks/starters/commands.ts';
+
+test.each([
+  ['sudo -u root timeout 60 systemctl start pacemaker', ['pacemaker.service']],
+  ['systemctl enable --now corosync', ['corosync.service']],
+  ['systemctl enable corosync', []],
+  ['pcs cluster start n1', ['corosync.service', 'pacemaker.service']],
+  ['pcs cluster start n2', []],
+])('on n1, `%s` starts %j', (line, expected) => {
+  expect(unitsStartedBy(unwrap(line.split(' ')), name => name === 'n1')).toEqual(expected);
+});
+
+test.each([
+  ['nc -z nas 2049', true],
+  ['nc nas 2049', false],
+  ['mount /srv', false],
+])('`%s` only waits, tests or logs: %s', (line, expected) => {
+  expect(isPassive(line.split(' '))).toBe(expected);
+});
