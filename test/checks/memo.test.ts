@@ -107,7 +107,7 @@ it.each<[string, number, Partial<Checked>, string]>([
 });
 
 it.each([{ failure: 'slow' }, unfinished('slow'), noAnswer('slow')])(
-  'repeats only the check with %j, and gives it longer',
+  'repeats only the check with %j, and gives it a longer timeout',
   async end => {
     for (const ran of ['ab 7s', 'a 12s', 'a 12s', '']) expect(await ask({ end })).toBe(ran);
     node.now += 600_000;
@@ -124,7 +124,7 @@ it('keeps the inputs of the checks that it does not repeat', async () => {
   expect(await ask()).toBe('ab 7s');
 });
 
-it('runs all for a thorough question, and stores the answers for root alone', async () => {
+it('runs all checks for a thorough forecast, and caches the results for root alone', async () => {
   const end = cannotKnow('new');
   expect([await ask(), await ask({ end, isThorough: true }), await ask({ end })]).toEqual(['ab 7s', 'ab 30s', '']);
   expect(node.written.get('/run/muster/checked.json')?.mode).toBe(0o600);
@@ -133,7 +133,7 @@ it('runs all for a thorough question, and stores the answers for root alone', as
 it.each<[string, () => unknown]>([
   ['the cluster is down', () => (node.units['pacemaker.service'] = {})],
   ['the disk is full', () => vi.spyOn(node.files, 'write').mockRejectedValue(new Error('ENOSPC'))],
-])('answers and keeps nothing if %s', async (_, change) => {
+])('returns the results without caching them if %s', async (_, change) => {
   change();
   expect([await ask(), await ask()]).toEqual(['ab 7s', 'ab 7s']);
 });

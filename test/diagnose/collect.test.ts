@@ -46,8 +46,8 @@ function node(
   };
 }
 
-describe('a look at the node', () => {
-  it('asks everything at the same time: tools that hang cost 3 s together, and are told as such', async () => {
+describe('collecting evidence', () => {
+  it('runs all tools in parallel, so those that hang cost 3 s together, and reports their timeouts', async () => {
     const { clock, look } = node(() => ({ takes: Infinity }));
     const { outputs, silent } = await look();
     expect(silent).toEqual(outputs.map(({ command }) => command));
@@ -135,7 +135,7 @@ describe('a look at the node', () => {
   it.each([
     [{ exitCode: 1 }, ''],
     [{ exitCode: undefined, signal: 'SIGSEGV' }, 'killed by SIGSEGV'],
-  ])('does not call a tool silent that ends with %j', async (end, problem) => {
+  ])('does not report a timeout for a tool that ends with %j', async (end, problem) => {
     const { outputs, silent } = await node(() => end).look();
     expect([outputs[0]?.problem, silent]).toEqual([problem, []]);
   });
@@ -146,7 +146,7 @@ describe('a look at the node', () => {
     expect(outputs[0]?.problem).toBe('cannot be run (aborted)');
   });
 
-  it('finds the last words of a daemon that the journal could not give to its unit', async () => {
+  it('finds the last log lines of a daemon that the journal has not attributed to its unit', async () => {
     const words = 'Could not open /etc/corosync/authkey';
     const answer = (program: string, args: readonly string[]) => ({
       stdout:
@@ -168,7 +168,7 @@ describe('a look at the node', () => {
     expect([await logSince(1_800_000_000_100), await logSince(1_800_000_000_700)]).toEqual([['no space left'], []]);
   });
 
-  it('leaves out what the node has but never started: sbd', async () => {
+  it('leaves out an sbd that is installed but was never started', async () => {
     const { units } = await node(() => ({})).look();
     expect(units.map(({ unit }) => unit)).toEqual(services);
   });
@@ -226,7 +226,7 @@ describe('the state of a unit', () => {
 describe('the lines of a log', () => {
   const reason = '  error: Cluster user hacluster does not exist, aborting Pacemaker startup';
 
-  it('keep their reason however often a daemon is started again', () => {
+  it('keep the error however often the daemon restarts', () => {
     const again = (pid: number) => [reason, `  error: pacemaker-controld[${pid}] exited with status 1`];
     expect(digest(Array.from({ length: 200 }, (_, pid) => again(pid)).flat())).toEqual([
       reason,
@@ -234,7 +234,7 @@ describe('the lines of a log', () => {
     ]);
   });
 
-  it('are without what every start says', () => {
+  it('leave out the routine messages of a start', () => {
     expect(digest(['  [SERV  ] Service engine loaded: corosync profile loading service [4]', reason])).toEqual([
       reason,
     ]);

@@ -35,7 +35,7 @@ describe('muster status --cluster', () => {
     });
   });
 
-  test('is no empty table while pacemaker knows no node yet', async () => {
+  test('prints no empty table while pacemaker knows no node yet', async () => {
     const machine = node(running);
     const stdout = '<pacemaker-result><summary/><nodes/><status code="0"/></pacemaker-result>';
     machine.world.host.commands.answer(['crm_mon', '--one-shot', '--inactive', '--output-as=xml'], { stdout });
@@ -45,7 +45,7 @@ describe('muster status --cluster', () => {
     });
   });
 
-  test('is of no use with --user', async () => {
+  test('does not work with --user', async () => {
     expect(await node().run('status', '--cluster', '--user')).toMatchObject({ code: 2 });
   });
 });

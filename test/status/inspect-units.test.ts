@@ -33,7 +33,7 @@ describe('a lockspace that dlm has left in the kernel', () => {
     ]);
   });
 
-  test("is no matter of a user's own manager", async () => {
+  test("is ignored for a user's own manager", async () => {
     expect((await statusOf(await abandoned(), '--user')).obstacles).toEqual([]);
   });
 });
@@ -85,7 +85,7 @@ describe('in a boot without a run', () => {
 });
 
 describe('a daemon', () => {
-  test('that has failed is shown with its last words', async () => {
+  test('that has failed is shown with its last log line', async () => {
     const machine = node();
     await machine.run('up');
     machine.world.journal = [

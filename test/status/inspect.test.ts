@@ -40,7 +40,7 @@ describe('after a boot that failed', () => {
     expect(out).not.toMatch(/^READY/m);
   });
 
-  test('the document says so, too', async () => {
+  test('the JSON of status says that there was no run', async () => {
     const machine = await rebooted({ file: typo, units: [failing] });
     await startBootUnit(machine);
     expect(JSON.parse((await machine.run('status', '--format', 'json')).out)).toMatchObject({
@@ -65,7 +65,7 @@ describe('after a boot that failed', () => {
     expect((await machine.run('report', '--boot', '-1')).out).toMatch(/^READY after /);
   });
 
-  test('a restart with a file that became invalid is told, although every service works', async () => {
+  test('a restart with a file that became invalid is reported, although every service works', async () => {
     const machine = node({ units: [failing] });
     await machine.run('up');
     machine.world.host.files.put(configFile, { text: typo });
@@ -90,7 +90,7 @@ describe('after a boot that failed', () => {
     expect(out).not.toMatch(/pcsd|NOT WORKING/);
   });
 
-  test('systemctl status and the console have what kept the run from beginning', async () => {
+  test('systemctl status and the console show why the run could not begin', async () => {
     const told: string[] = [];
     const identity = () => ({ host: 'n1', bootId: earlierBoot, trigger: 'boot', pid: 1, version: '1' }) as const;
     const machine = node({
@@ -122,7 +122,7 @@ describe('a node that has never had a run', () => {
   });
 });
 
-describe('when what is so now is not what the run found', () => {
+describe('when the node has changed since the run', () => {
   test('a daemon that hangs is the headline within 6 s, with what to do', async () => {
     const machine = node();
     await machine.run('up');
@@ -137,7 +137,7 @@ describe('when what is so now is not what the run found', () => {
     expect(out).not.toMatch(/^ {2}why: /m);
   });
 
-  test('what the file calls ready is asked at the start alone: it may have moved on since', async () => {
+  test('status does not repeat the `ready` check of a service', async () => {
     const file = 'version: 1\nservices: [corosync, pacemaker, { unit: app, ready: { path: /run/app } }]\n';
     const machine = node({ file, units: [{ name: 'app.service', starts: [{ takes: 100 }] }] });
     machine.world.host.files.put('/run/app');
@@ -146,7 +146,7 @@ describe('when what is so now is not what the run found', () => {
     expect((await machine.run('status')).out).toMatch(/^READY on n1: /);
   });
 
-  test('what the cluster says is what it says now', async () => {
+  test('status shows the current quorum and DC', async () => {
     const machine = node();
     await machine.run('up');
     expect((await machine.run('status')).out).toMatch(/\n {2}cluster: quorate; DC n1\n/);
@@ -165,7 +165,7 @@ describe('when what is so now is not what the run found', () => {
   });
 });
 
-test('a oneshot that has done its work is not missed', async () => {
+test('a finished oneshot does not count as down', async () => {
   const file = 'version: 1\nservices: [corosync, pacemaker, volumes.service]\n';
   const machine = node({ file, units: [{ name: 'volumes.service', type: 'oneshot' }] });
   await machine.run('up');
@@ -183,7 +183,7 @@ test.each<[string, NodeOptions, string[]]>([
   expect(JSON.parse(out)).toMatchObject({ nextBoot: null });
 });
 
-test('a daemon that never worked in this boot is not explained as one that fell after a good run', async () => {
+test('a daemon that never worked in this boot is not explained as one that failed after a good run', async () => {
   const machine = await rebooted({ daemons: { corosync: up, pacemaker: { initially: 'failed' } } });
   machine.world.journal = 'crit: We were allegedly just fenced by n2 for n2!';
   const { out } = await machine.run('status', '--format', 'json');

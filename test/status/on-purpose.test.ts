@@ -18,7 +18,7 @@ test.each<[string, boolean, Partial<StatusView>, Partial<UnitDetails>]>([
   ['a fencing that has ended pacemaker', false, {}, { service: plainService({ mainExitStatus: 100 }) }],
   ['a mount that has gone', false, {}, { requires: ['srv.mount'] }],
   ['a stop of pcsd alone', false, { daemons: [daemon('corosync'), daemon('pacemaker'), notRunning('pcsd')] }, {}],
-])('takes %s for a choice: %s', async (_, expected, view, unit) => {
+])('counts %s as a stop on purpose: %s', async (_, expected, view, unit) => {
   const { world, system } = node();
   const details = async (name: string): Promise<UnitDetails> => ({ ...(await world.systemd.details(name)), ...unit });
   const systemd = { ...world.systemd, details };

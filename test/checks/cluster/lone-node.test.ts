@@ -67,7 +67,7 @@ test('a quorum server that hangs up is named without its port, and keeps no reso
   });
 });
 
-test('a quorum server is of no interest once corosync.conf has no device', async () => {
+test('a quorum server is not checked once corosync.conf has no device', async () => {
   expect(await droppedBy(corosyncConf(2))).toBeUndefined();
 });
 

@@ -118,7 +118,7 @@ test.each([
   expect(await obstaclesIn({ waits })).toMatchObject([{ blocks: true, message: expect.stringContaining(words) }]);
 });
 
-test('looks only twice if the members keep changing', async () => {
+test('probes the peers only twice if the membership keeps changing', async () => {
   const members = [1, 2, 3];
   expect(await obstaclesIn({ members, quorum: 3 })).toMatchObject([{ effect: expect.stringContaining('for n3,') }]);
 });
@@ -138,7 +138,7 @@ describe('more expected votes than nodes', () => {
     ]);
   });
 
-  test('have to be removed from corosync.conf if they stand there', async () => {
+  test('have to be removed from corosync.conf if it sets them', async () => {
     const conf = corosyncConf(3).replace('quorum {', 'quorum {\nexpected_votes: 7');
     expect(await remedyIn({ ...all, conf })).toBe(`remove expected_votes from ${usualConf} on all nodes; ${lower}`);
   });

@@ -66,12 +66,12 @@ it.each<[string, Parameters<typeof examine>[0], number[]]>([
   expect((await examine(setup)).obstacles).toMatchObject(expected);
 });
 
-it('runs no program for one ring, and looks once at sound rings', async () => {
+it('runs no program for one ring, and queries healthy rings only once', async () => {
   expect(await examine({ text: `${conf}totem {\ninterface {\n}\n}` })).toEqual({ obstacles: [], calls: 0 });
   expect(await examine({ units: [] })).toEqual({ obstacles: [], calls: 0 });
   expect(await examine({ stats: links(2, 1, 1) })).toEqual({ obstacles: [], calls: 2 });
 });
 
-it('does not take silence for health', async () => {
+it('does not report healthy rings if corosync gives no answer', async () => {
   await expect(examine({ exitCode: 1 })).rejects.toThrow('no answer');
 });

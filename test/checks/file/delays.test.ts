@@ -62,7 +62,7 @@ describe('a sleep before a service', () => {
     [['/usr/local/bin/sleep-check', '5'], false],
     [['/usr/bin/shred', 'sleep 5'], false],
     [['/bin/sh', '-c', 'nosleep 5'], false],
-  ])('is told from other commands: %j is %s', (argv, expected) => {
+  ])('is recognised in the command %j: %s', (argv, expected) => {
     expect(isSleep(argv)).toBe(expected);
   });
 });
@@ -96,7 +96,7 @@ describe('a service after pacemaker with requires:', () => {
       `${waits}, and pcsd.service after it. corosync does not wait for data`,
       `${forLate}; ${forRest}`,
     ],
-  ])('is told who else waits: %s', (services, message, remedy) => {
+  ])('gets a note that names what else waits: %s', (services, message, remedy) => {
     const file = `prerequisites: { data: { path: /srv/ready } }\nservices: [${services}]`;
     expect(checkRequires(factsWith({ file }))).toEqual([{ code: 'requires', severity: 'note', message, remedy }]);
   });
@@ -145,7 +145,7 @@ describe('the time limits of systemd', () => {
     expect(start.get('sbd.service')).toBe(limit);
   });
 
-  it.each([0, Infinity])('leave out a limit of %d, which is none', async limit => {
+  it.each([0, Infinity])('leave out a limit of %d, which means unlimited', async limit => {
     const units = { 'corosync.service': { service: plainService({ timeoutStartMs: limit, timeoutStopMs: 5000 }) } };
     expect(await unitTimeouts(factsWith({ file: 'services: [corosync]', units }))).toEqual({
       start: new Map(),

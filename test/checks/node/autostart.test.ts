@@ -103,7 +103,7 @@ test('services of the file count too, even without corosync and pacemaker', asyn
   expect(units).toEqual(['pacemaker_remote.service']);
 });
 
-test('the way from the unit down to the daemon is told', async () => {
+test('names the chain of dependencies from the unit to the daemon', async () => {
   const all = await found({
     ...beforeInstall,
     'delay.timer': { ...enabled, triggers: ['delay.service'] },
@@ -112,7 +112,7 @@ test('the way from the unit down to the daemon is told', async () => {
   expect(all[0]?.message).toContain('(delay.timer > delay.service > pacemaker.service)');
 });
 
-test('a circle of dependencies ends', async () => {
+test('the search ends despite a dependency cycle', async () => {
   const units = await starters({
     'a.service': { ...enabled, wants: ['b.service', 'corosync.service'] },
     'b.service': { wants: ['a.service'] },
@@ -174,13 +174,13 @@ describe('with muster in front of the daemons', () => {
     expect(await found({ 'app.service': restarting }, 'services: [corosync, pacemaker, app]')).toEqual([]);
   });
 
-  test('only a timer of the boot that starts a daemon itself is the old way of starting', async () => {
+  test('a timer counts as a trigger only if it runs at boot and starts a daemon directly', async () => {
     const units = { ...ofBackup, 'a.timer': timer, 'off.timer': { ...timer, unitFileState: 'disabled' } };
     expect(await daemonTriggers(factsOf(units))).toEqual(['a.timer']);
   });
 });
 
-describe('the way to a daemon', () => {
+describe('the dependency on a daemon', () => {
   const dlm: Units = { 'dlm.service': { ...enabled, requires: ['corosync.service'] } };
   const messagesOf = async (units: Units): Promise<string[]> =>
     (await found({ ...beforeInstall, ...units })).map(({ message }) => message);

@@ -95,7 +95,7 @@ describe('the start delay of sbd', () => {
     expect((await checkSbd(facts, () => Promise.resolve(msgwait))).status).toBe(status);
   });
 
-  it('is reported at boot without a look at the disk', async () => {
+  it('is reported at boot without reading the disk', async () => {
     const content = { '/etc/default/sbd': 'SBD_DEVICE=/dev/sdx\nSBD_DELAY_START=yes\n' };
     expect((await checkSbd(factsWith({ files: content }))).results).toMatchObject([
       { code: 'gap', message: expect.stringContaining('for the msgwait of its disk') as string },

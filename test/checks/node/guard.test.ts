@@ -22,7 +22,7 @@ it.each<[string, string, FakeUnit]>([
   ['the file has no pause', '', enabled],
   ['it runs already', pause, { ...enabled, activeState: 'active' }],
   ['it has to be enabled first', pause, { unitFileState: 'disabled' }],
-])('nobody is told to start the guard beside a running corosync if %s', async (_, file, guard) => {
+])('does not advise starting the guard beside a running corosync if %s', async (_, file, guard) => {
   const units = { 'muster-guard.service': guard, 'corosync.service': { activeState: 'active' } } as const;
   expect(await checkGuardWatches(factsWith({ file, units }))).toEqual([]);
 });

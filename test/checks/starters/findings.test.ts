@@ -7,7 +7,7 @@ const withoutMuster = { 'muster.service': { unitFileState: 'disabled' } };
 const running = { 'pacemaker.service': { activeState: 'active' } } as const;
 const timer = enabledUnit('OnBootSec=9', 'pacemaker.timer');
 
-test('lets muster take over before the script goes', async () => {
+test('advises installing muster before the script is switched off', async () => {
   const [before] = await findingsOn(scriptUnit(start), { units: withoutMuster });
   expect(before?.remedy).toMatch(/: muster install; only then .*: systemctl disable old.service$/);
   const [disabled] = await findingsOn({ ...scriptUnit(start), [enabledMark]: '' });
@@ -24,7 +24,7 @@ test('leaves the script alone if the file lists no daemon', async () => {
   expect(await findingsOn(scriptUnit(start), { file: 'services: [web]' })).toEqual([]);
 });
 
-test.each([enabledUnit(`ExecStart=${start}`), timer])('the verdict stays open with %j', async files => {
+test.each([enabledUnit(`ExecStart=${start}`), timer])('the forecast is unknown with %j', async files => {
   expect(await nextBootOf({ files, units: withoutMuster })).toMatchObject({
     outcome: 'unknown',
     summary: 'a script or a timer may start the cluster without muster',

@@ -15,7 +15,7 @@ it('with udpu the address that corosync-cfgtool shows is the one of a peer', () 
   );
 });
 
-describe('what corosync-cfgtool prints in other versions, after their source', () => {
+describe('reads the output of other versions of corosync-cfgtool', () => {
   const v2 = [
     ...['Printing ring status.', 'Local node ID 1', 'RING ID 0', '\tid\t= 10.77.0.11'],
     '\tstatus\t= ring 0 active with no faults',
@@ -75,7 +75,7 @@ it.each([
     'ring-address-missing',
     '  [TOTEM ] One of your ip addresses are now bound to localhost. Corosync would not work correctly.',
   ],
-])('corosync 2.4.5 has words of its own: %s', (code, line) => {
+])('recognises the message of corosync 2.4.5 for %s', (code, line) => {
   const units = [unit('corosync', { activeState: 'failed', result: 'exit-code', exitStatus: 8, log: [line] })];
   expect(recognise(evidence({ culprit: 'corosync.service', units }))?.code).toBe(code);
 });

@@ -103,7 +103,7 @@ it.each([...rows('pacemaker', words), ...rows('pacemaker_remote', remoteWords)])
   expect(String(found?.code)).toBe(code);
 });
 
-it('files that pacemaker may not read are no fault of their schema, though Pacemaker 3 says misconfigured', () => {
+it('an unreadable CIB is not blamed on its schema, although Pacemaker 3 says misconfigured', () => {
   const log = [
     ` error: ${cib}/cib.xml ${owned}`,
     ' error: Local CIB query resulted in an error: Permission denied',

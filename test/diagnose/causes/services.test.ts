@@ -3,7 +3,7 @@ import type { Case } from '../../../src/cluster/evidence.ts';
 import { recognise } from '../../../src/diagnose/diagnosis.ts';
 import { evidence, output, simulated, unit } from '../simulated.ts';
 
-describe('a denial of the kernel is only a cause when it befell the daemon that failed', () => {
+describe('a denial of the kernel is a cause only if it concerns the daemon that failed', () => {
   const denied = simulated['access-denied'] as Case;
   const findCode = (line: string) => recognise({ ...denied, outputs: [output('journalctl --dmesg', [line])] })?.code;
   const apparmor = (comm: string, name: string, profile = comm) =>
@@ -25,7 +25,7 @@ describe('a denial of the kernel is only a cause when it befell the daemon that 
     expect(recognise({ ...denied, culprit, units, outputs })?.code).toBe('access-denied');
   });
 
-  it('told by auditd, which has it alone where it runs', () => {
+  it('that only auditd has logged', () => {
     const line = 'type=AVC msg=audit(1.2:3): avc:  denied  { read } for  pid=7 comm="corosync" name="authkey"';
     const outputs = [output('journalctl --dmesg', []), output('ausearch --input-logs', ['----', line])];
     expect(recognise({ ...denied, outputs })?.code).toBe('access-denied');

@@ -22,7 +22,7 @@ test.each(catalogue)('$code does not claim that other services were not started'
 });
 
 // Either of them on a node whose peer is alive makes two nodes run the same resources.
-test.each(catalogue)('$code advises nothing that parts a cluster from a peer that is alive', ({ remedy }) => {
+test.each(catalogue)('$code advises nothing that could cause a split brain', ({ remedy }) => {
   const dangerous = /quorum unblock|stonith confirm|stonith_admin\s+(?:-C|--confirm)/;
   expect(remedy).not.toMatch(dangerous);
 });

@@ -78,11 +78,11 @@ test.each<[string, Story, string | undefined]>([
     },
     'quorum-lost',
   ],
-])('what decided is told, not what stands beside it: %s', (_, story, code) => {
+])('ignores a symptom that did not cause the failure: %s', (_, story, code) => {
   expect(recognise(evidence(story))?.code).toBe(code);
 });
 
-test('a disk of sbd that is missing is told as such, though systemd lost its patience first', () => {
+test('a missing disk of sbd is the cause even if the unit has timed out', () => {
   const sbd = unit('sbd', { activeState: 'failed', result: 'timeout', log: [diskMissing] });
   expect(recognise(evidence({ units: [sbd] }))).toMatchObject({
     code: 'sbd-device',

@@ -74,20 +74,20 @@ const fixtures = ['bookworm', 'trixie'].flatMap(suite =>
 const read = ({ suite, name }: { readonly suite: string; readonly name: string }) =>
   JSON.parse(readFileSync(new URL(`${suite}/${name}.json`, folder), 'utf8')) as Case;
 
-describe('what was taken from a real node', () => {
+describe('finds the cause in evidence from a real node', () => {
   it.each(fixtures)('$suite, $name', fixture => {
     expect(Object.keys(real)).toContain(fixture.name);
     expect(recognise(read(fixture))?.code).toBe(real[fixture.name]);
   });
 });
 
-describe('what a lab cannot have, or not safely', () => {
+describe('finds the cause in simulated evidence', () => {
   it.each(Object.entries(simulated))('%s', (code, evidence) => {
     expect(recognise(evidence)?.code).toBe(code);
   });
 });
 
-describe("pacemaker's words on the CIB", () => {
+describe("pacemaker's log lines about the CIB", () => {
   const noDc = read({ suite: 'bookworm', name: 'no-dc' });
   const withLog = (...lines: readonly string[]) => ({
     ...noDc,
@@ -128,7 +128,7 @@ it('every cause of the catalogue has a real or a simulated case', () => {
   expect(catalogue.map(({ code }) => code).filter(code => !covered.has(code))).toEqual([]);
 });
 
-it('all words of what is told are filled in', () => {
+it('fills every placeholder of the message and the remedy', () => {
   for (const evidence of [...fixtures.map(read), ...Object.values(simulated)]) {
     const found = recognise(evidence);
     expect(`${found?.message} ${found?.remedy}`).not.toMatch(/\{\w+\}/);
@@ -142,7 +142,7 @@ it('a cause of the cluster is not looked for when pcsd or a service of the site 
   expect(recognise({ ...evidence, culprit: '' })).toBeUndefined();
 });
 
-it("the words of muster's own reason decide nothing, only its code", () => {
+it("matches the code of muster's own reason, and not its text", () => {
   const reason = 'node n1 is pending: it is joining';
   expect(recognise(evidence({ reason, reasonCode: 'not-listed' }))).toMatchObject({
     code: 'node-unknown',
@@ -158,7 +158,7 @@ it('sbd of a remote node is a unit of its own, and the remedy names it', () => {
 });
 
 // corosync says `bindnet` of this node's own name.
-it.each(['node', 'bindnet'])('what corosync -t said of a %s address is enough', word => {
+it.each(['node', 'bindnet'])('finds an unresolvable %s address in the output of corosync -t alone', word => {
   const reason = `prerequisite corosync-config was not met within its timeout: failed to parse ${word} address 'n9'`;
   expect(recognise({ reason, culprit: 'corosync-config', units: [], outputs: [] })).toMatchObject({
     code: 'node-name-unresolvable',

@@ -97,7 +97,7 @@ describe('the status', () => {
     });
   });
 
-  it('tells a failure of the boot unit from that of the run that it knows', () => {
+  it('distinguishes a new failure of muster.service from that of the last run', () => {
     const bootUnit = (exitStatus: number): BootUnit => ({
       isInstalled: true,
       isEnabled: true,
@@ -115,7 +115,7 @@ describe('the status', () => {
     expect(status({ ...late, bootUnit: bootUnit(124) })).toMatch(/^\nLATE on alpha: /);
   });
 
-  it('says so where it cannot be read whether there was a run', () => {
+  it('says so if it cannot read whether there was a run', () => {
     expect(status({ isUnseen: true })).toMatch(/^\nUNKNOWN on alpha: .*\n {2}to do: {3}as root:\n +muster status\n/);
   });
 });

@@ -91,7 +91,7 @@ describe('the check and the metric', () => {
     expect(code).toBe(3);
   });
 
-  test('a first attempt that waits is a warning', async () => {
+  test('a first run that waits is a warning', async () => {
     const machine = node({ file: needs('') });
     const running = await machine.begin('up');
     await machine.world.host.clock.advance(2000);
@@ -130,7 +130,7 @@ test.each<[string, NodeOptions, Step[]]>([
     { file: 'version: 1\nservices: [corosync, pacemaker, { unit: pcsd, ready: { path: /x } }]' },
     [up, put('/x')],
   ],
-])('status looks again before it repeats a cause: %s', async (words, options, steps) => {
+])('status checks again before it repeats a cause: %s', async (words, options, steps) => {
   const { out } = await (await after(options, steps)).run('status');
   expect(out.replaceAll(/\s+/g, ' ')).toMatch(new RegExp(words));
 });

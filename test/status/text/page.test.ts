@@ -15,7 +15,7 @@ const daemons: readonly LiveDaemon[] = [
 const status = (view: Partial<StatusView>) => `\n${renderStatus({ ...unknownNode, daemons, ...view }, style)}`;
 
 describe('the status', () => {
-  it('shows what a run in progress waits for, counted on to this moment', () => {
+  it('shows what a run in progress waits for, with the time until now', () => {
     const report = reportOf(runs.lateBoot().filter(({ at }) => at < 25_000));
     expect(status({ report, running: { pid: 412, sinceWritten: 4000 } })).toMatchInlineSnapshot(`
       "
@@ -36,7 +36,7 @@ describe('the status', () => {
     `);
   });
 
-  it('has for each wait the words of the live view: what must stay so, what is optional, and how long the boot has waited', () => {
+  it('describes stable and optional prerequisites and the wait of the boot as the live view does', () => {
     const settling = stream(
       [
         prerequisite('san', 'tcp', 'tcp 10.9.0.1:3260'),
@@ -85,7 +85,7 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
     );
   });
 
-  it('gives what was seen a line of its own below a long name', () => {
+  it('puts the observation on its own line below a long name', () => {
     const name = 'postgres-data-of-the-hamburg-cluster';
     const waiting = stream([prerequisite(name, 'mount', 'mount /srv/pg')]).emit({ type: 'prerequisite-watched', name });
     waiting.at(1000).observe(name, 'unmet', '/srv/pg: not mounted');
@@ -108,7 +108,7 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
     `);
   });
 
-  it('says for how long a service has been on its way, and how long it may be, counted on to this moment', () => {
+  it('shows the start of a service and its time limit, with the time until now', () => {
     const verifying = stream([])
       .emit(gate)
       .start(corosync, 300)
@@ -124,7 +124,7 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
 `);
   });
 
-  it('shows what a service waits for as the report has it, where the last look at that is none of its events', () => {
+  it('takes the latest observation from the report if the events lack it', () => {
     const flapping = stream([prerequisite('shared', 'mount', 'mount /srv/shared', { requiredBy: [pcsd] })])
       .emit({ type: 'prerequisite-watched', name: 'shared' }, gate)
       .emit({ type: 'service-waiting', unit: pcsd, prerequisites: ['shared'] });
@@ -151,7 +151,7 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
     `);
   });
 
-  it('tells of the daemons where every service worked then and one does not now: the run has one line', () => {
+  it('leads with a daemon that has stopped working since a good run, and gives the run one line', () => {
     expect(status({ report: reportOf(runs.loneNodeOfTwo()) })).toMatchInlineSnapshot(`
       "
       NOT WORKING on alpha: pacemaker: node alpha is pending; pcsd is inactive
@@ -168,7 +168,7 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
     `);
   });
 
-  it('does not call a node broken for what a degraded run went on without', () => {
+  it('does not call a node broken for a service that a degraded run already lacked', () => {
     const report = reportOf(runs.goodBoot());
     const services = report.services.map(service =>
       service.unit === pcsd ? { ...service, state: 'failed' as const } : service,
@@ -180,7 +180,7 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
     expect(status({ report, daemons: now })).toMatch(/^\nNOT WORKING on alpha: pcsd/);
   });
 
-  it('takes a oneshot that has done its work for one that works', () => {
+  it('counts a finished oneshot as working', () => {
     const report = reportOf(runs.goodBoot());
     const now = daemons.map(daemon => ({
       ...daemon,
@@ -191,14 +191,14 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
     expect(status({ report, daemons: now })).toMatch(/^\nNOT WORKING on alpha: pcsd/);
   });
 
-  it('says that the cluster is down where it was stopped since', () => {
+  it('says that the cluster is down if it was stopped after the run', () => {
     const down = daemons.map(daemon => ({ ...daemon, active: 'inactive', ready: undefined, detail: '' }));
     const text = status({ report: reportOf(runs.goodBoot()), daemons: down });
     expect(text).toContain('\nDOWN on alpha: corosync, pacemaker and pcsd are inactive\n');
     expect(text).toContain('  to do:   muster up\n');
   });
 
-  it('shows of the cluster what is so now, and nothing of then', () => {
+  it('shows the current state of the cluster, and not that of the last run', () => {
     const report = reportOf(runs.loneNodeOfTwo());
     const up = daemons.map(daemon => ({ ...daemon, active: 'active', ready: true }));
     expect(status({ report, daemons: up })).not.toContain('cluster:');
@@ -215,7 +215,7 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
     expect(status({ report, daemons: unseen })).toContain('READY on alpha: every service works\n');
   });
 
-  it('takes a service that muster cannot ask anything for one that works as long as it is active', () => {
+  it('counts an active service without a readiness check as working', () => {
     const up = daemons.map(daemon => ({ ...daemon, active: 'active', ready: true }));
     const own = { unit: 'app.service', active: 'active', enabled: 'disabled', ready: undefined, detail: '' };
     const report = reportOf(runs.lateBoot());
@@ -228,7 +228,7 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
     expect(status({ report: { ...report, services }, daemons: [...up, own] })).toMatch(/^\nLATE /);
   });
 
-  it('says so when what failed then works now', () => {
+  it('says so if the services work after a failed run', () => {
     const up = daemons.map(daemon => ({ ...daemon, active: 'active', ready: true }));
     expect(status({ report: reportOf(runs.lateBoot()), daemons: up })).toContain(
       'WORKING on alpha: every service works now\n  last start: not ready, 2026-03-01 03:12:09 +01:00, by systemd, took 2min 2s\n',
@@ -258,7 +258,7 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
     ['none', 'inactive', 'failed'],
     ['a pacemaker that is being started', 'active', 'activating'],
     ['a pacemaker that is being stopped', 'active', 'deactivating'],
-  ])('calls nobody stranded where %s is there', (_, corosync, pacemaker) => {
+  ])('does not call a node stranded that has %s', (_, corosync, pacemaker) => {
     const [first, second] = daemons as [LiveDaemon, LiveDaemon];
     const now = [
       { ...first, active: corosync },
@@ -267,7 +267,7 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
     expect(status({ report: reportOf(runs.goodBoot()), daemons: now })).toMatch(/^\nNOT WORKING on alpha: /);
   });
 
-  it('tells a run that is between the two from a node that is stranded', () => {
+  it('does not call a node stranded while a run is about to start pacemaker', () => {
     const [first, second] = daemons as [LiveDaemon, LiveDaemon];
     const report = reportOf(runs.goodBoot().filter(({ at }) => at < 5521));
     const now = [first, { ...second, active: 'inactive', ready: undefined, detail: '' }];
@@ -276,7 +276,7 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
     );
   });
 
-  it('says that a run died without an end, and what to do: nothing where systemd begins it again', () => {
+  it('reports a killed run, and advises no action if systemd restarts muster', () => {
     const report = reportOf(runs.lateBoot().filter(({ at }) => at < 25_000));
     expect(status({ report })).toContain('ENDED WITHOUT A REPORT on alpha: muster was killed or the machine went down');
     expect(status({ report })).toContain('\n  to do:   continue from the current state:\n             muster up\n');
@@ -306,7 +306,7 @@ Waiting 3min 2s, no limit at boot: 0 of 2 met
     expect(status({ daemons: down }) + status({ bootUnit })).not.toContain('muster down');
   });
 
-  it('stays short however much is waited for', () => {
+  it('stays short with many unmet prerequisites', () => {
     const names = Array.from({ length: 200 }, (_, i) => `p${i}`);
     const many = stream(names.map(name => prerequisite(name, 'unit', `unit ${name}`)));
     for (const name of names) many.emit({ type: 'prerequisite-watched', name });

@@ -42,7 +42,7 @@ test.each<[string, Partial<Cluster>, string]>([
   ]);
 });
 
-test('does not speak of standby if no node is online', () => {
+test('does not blame standby if no node is online', () => {
   const found = obstaclesIn({ ...app, states: ['online="false"', 'online="false"'] });
   expect(found.map(({ code }) => code)).toEqual(['resource-no-node']);
 });

@@ -31,7 +31,7 @@ async function ask(
   };
 }
 
-test('asks nothing while every resource runs or is disabled', async () => {
+test('runs no tool while every resource runs or is disabled', async () => {
   const shown = runs('app', 'n1') + stopped('other', 'target_role="Stopped"');
   expect(await ask({ resources, shown })).toEqual({ codes: [], calls: [] });
 });

@@ -153,7 +153,7 @@ test.each<[string, Partial<Cluster>, string, string]>([
   expect(obstaclesIn({ ...app, ...more })).toMatchObject([{ code: 'resource-banned', message, command }]);
 });
 
-test('blames a rival although the other node is in standby', () => {
+test('blames a negative colocation although the other node is in standby', () => {
   const found = obstaclesIn({ ...app, constraints: apart, states: ['', 'standby="true"'] });
   expect(found).toMatchObject([{ code: 'resource-banned', resources: ['app'] }]);
 });

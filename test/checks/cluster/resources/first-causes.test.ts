@@ -149,7 +149,7 @@ test('blames the first resource of a chain even without a reason', () => {
 
 const circle = order('disk', 'app') + colocation('disk', 'app');
 
-test('blames the resource of a circle that has failed, and else the first one', () => {
+test('blames the failed resource of a dependency cycle, and else the first one', () => {
   const shown = stopped('app') + stopped('disk');
   expect(told({ ...diskFails, shown, constraints: circle })).toEqual([`${ofDisk}; 1 more resource waits for that`]);
   expect(told({ ...two, shown, constraints: circle })).toEqual([`${unexplained}; 1 more resource waits for that`]);

@@ -36,14 +36,14 @@ test.each<[string, string, Partial<Cluster>, object[]]>([
   expect(await host.clock.run(asked)).toMatchObject({ losses });
 });
 
-test('takes it for no answer if the scheduler leaves a resource on this node', async () => {
+test('makes no prediction if the scheduler leaves a resource on this node', async () => {
   const host = createVirtualHost();
   predict(host.commands, { resources: service('app'), shown: here }, {});
   const asked = askLosses({ losesQuorum: false, timeout: 1000 }, host, new AbortController().signal);
   expect(await host.clock.run(asked)).toEqual({ reason: 'the scheduler plans no stop of app on this node' });
 });
 
-test('takes it for no answer if the CIB cannot be read', async () => {
+test('makes no prediction if the CIB cannot be read', async () => {
   const host = createVirtualHost();
   predict(host.commands, { resources: service('app'), shown: here }, {});
   host.commands.answer(['cibadmin', '--query'], { exitCode: 102 });

@@ -34,7 +34,7 @@ test.each<[string, Cluster, boolean[]]>([
     { shown: stopped('app'), states: ['standby="true" pending="true"', 'standby="true"'], isBusy: true },
     [],
   ],
-])('whether it is critical if %s', (_, cluster, blocks) => {
+])('decides whether an outage is critical if %s', (_, cluster, blocks) => {
   expect(obstaclesIn({ resources, ...cluster }).map(obstacle => obstacle.blocks)).toEqual(blocks);
 });
 

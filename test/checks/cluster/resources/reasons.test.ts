@@ -87,7 +87,7 @@ test.each<[string, Partial<Cluster>]>([
   expect(told({ ...app, ...more })).toEqual([]);
 });
 
-test('hides a password in the words of an agent', () => {
+test('hides a password in the output of an agent', () => {
   const [obstacle] = obstaclesIn({
     ...app,
     besides: failures('app_start_0', ['n1', 'n2'], 'psql password=hunter2 failed'),
@@ -250,7 +250,7 @@ test.each<[string, Partial<Cluster>, string]>([
   expect(obstaclesIn({ ...app, ...more })[0]?.remedy).toContain(remedy);
 });
 
-test('tells different failures apart, and shortens the words of a talkative agent', () => {
+test('lists different failures separately, and shortens long output of an agent', () => {
   const onBoth = failures('app_start_0', ['n1']) + failures('app_start_0', ['n2'], 'no '.repeat(100));
   expect(told({ ...app, besides: onBoth.replace('</failures><failures>', '') })).toEqual([
     `resource-failed app: the start of app failed on n1: no data; the start of app failed on n2: ${'no '.repeat(80)}`,
