@@ -88,9 +88,9 @@ export function isReason(result: Result): boolean {
   return isFinding(result) && result.nextBoot !== undefined && result.nextBoot.is !== 'unknown';
 }
 
-export function withoutEffect(withEffect: Judged): Finding {
-  const finding = { ...withEffect };
-  delete finding.nextBoot;
-  delete finding.part;
-  return finding;
+export function withoutEffect(finding: Judged): Finding {
+  const copy = { ...finding };
+  delete copy.nextBoot;
+  delete copy.part;
+  return copy;
 }

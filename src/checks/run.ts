@@ -76,7 +76,7 @@ export function describeFailures(reports: readonly Checked[]): string[] {
   const alike = Map.groupBy(reports, ({ failure }) => failure);
   alike.delete(undefined);
   return [...alike].map(
-    ([reason = '', selected]) => `not checked: ${selected.map(({ subject }) => subject).join(', ')} (${reason})`,
+    ([reason = '', failed]) => `not checked: ${failed.map(({ subject }) => subject).join(', ')} (${reason})`,
   );
 }
 
