@@ -72,8 +72,8 @@ export async function runWithMemo<Check extends Pick<Checked, 'subject'>>(
   const stamps = { ...cache.stamps };
   stamps[generatorFolder] ??= await readChangeTime(generatorFolder, files);
   const ports = { ...node.ports, files: trackFileReads(stamps, cache.createdAt, node.ports) };
-  const patience = due.some(({ subject }) => countUnfinished(subject, cache) > 0) ? retryTimeoutMs : node.patience;
-  const fresh = await run(due, { ...(await bootNodeOf({ ...node, ports })), patience });
+  const timeoutMs = due.some(({ subject }) => countUnfinished(subject, cache) > 0) ? retryTimeoutMs : node.patience;
+  const fresh = await run(due, { ...(await bootNodeOf({ ...node, ports })), patience: timeoutMs });
   node.signal.throwIfAborted();
 
   const entries = [...reused, ...fresh.map(checked => createEntry(checked, cache, now))];

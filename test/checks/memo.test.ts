@@ -30,9 +30,9 @@ async function ask({ end, reads, isThorough }: Question = {}): Promise<string> {
     await node.host.clock.run(openMemo(boot)),
     rows,
     boot,
-    async (due, { files, patience }) => {
+    async (due, { files, patience: timeoutMs }) => {
       await reads?.(files);
-      ran = `${due.map(({ subject }) => subject).join('')} ${patience / 1000}s`;
+      ran = `${due.map(({ subject }) => subject).join('')} ${timeoutMs / 1000}s`;
       return [...due];
     },
   );
