@@ -27,14 +27,14 @@ export interface Doubt {
 }
 
 /** Something that a sound node can never see, such as a program on its peer's disk. It leaves the verdict alone. */
-export interface Limit {
+interface ForecastLimitation {
   readonly limit: string;
 }
 
 /** The result if the boot starts the cluster although muster is not enabled. */
 export const withoutMuster = { startedBy: 'systemd' } as const;
 
-export type Result = Judged | Doubt | Limit | typeof withoutMuster;
+export type Result = Judged | Doubt | ForecastLimitation | typeof withoutMuster;
 
 export interface Checked {
   readonly subject: string;
@@ -43,6 +43,12 @@ export interface Checked {
   readonly failure?: string;
   /** True if asking again would end in the same failure. */
   readonly cannotKnow?: true;
+}
+
+/** A check that gave no answer, as `muster status` lists it. */
+export interface Unchecked {
+  readonly subject: string;
+  readonly reason: string;
 }
 
 /** True if the check as a whole has timed out or crashed. */
@@ -82,9 +88,9 @@ export function isReason(result: Result): boolean {
   return isFinding(result) && result.nextBoot !== undefined && result.nextBoot.is !== 'unknown';
 }
 
-export function withoutEffect(judged: Judged): Finding {
-  const finding = { ...judged };
-  delete finding.nextBoot;
-  delete finding.part;
-  return finding;
+export function withoutEffect(finding: Judged): Finding {
+  const copy = { ...finding };
+  delete copy.nextBoot;
+  delete copy.part;
+  return copy;
 }

@@ -1,4 +1,5 @@
 /** The status as JSON and as metrics. */
+import type { Unchecked } from '../checks/result.ts';
 import type { FailCount } from '../cluster/crm-mon.ts';
 import type { Choice } from '../checks/cluster/resources/choices.ts';
 import { checkStatus } from '../messages/exit-status.ts';
@@ -10,7 +11,7 @@ import { attentionOf, type Attention } from '../report/phrases/outcome.ts';
 import type { FailedUnit } from './failed-units.ts';
 import { firstWordOf, headlineOf } from './headline.ts';
 import { healthOf, type Level } from './health.ts';
-import { needsReboot, type LiveDaemon, type StatusView, type Unchecked } from './view.ts';
+import { needsReboot, type LiveDaemon, type StatusView } from './view.ts';
 import type { WaitingUnit } from './waiting-units.ts';
 
 /** The output of `muster status --format json`. Other programs parse it, so its keys must stay compatible. */
@@ -71,13 +72,13 @@ export function statusDocument(view: StatusView): StatusDocument {
     nextBoot,
     dc: view.dc ?? null,
     waiting,
-    ...evidenceOf(view),
+    ...pickEvidence(view),
   };
 }
 
 type Evidence = Pick<StatusDocument, 'stoppedOnPurpose' | 'choices' | 'failedUnits' | 'failCounts' | 'crashesInARow'>;
 
-function evidenceOf(view: StatusView): Evidence {
+function pickEvidence(view: StatusView): Evidence {
   const { isStoppedOnPurpose: stoppedOnPurpose = false, choices = [], failedUnits = [], failCounts = [] } = view;
   return { stoppedOnPurpose, choices, failedUnits, failCounts, crashesInARow: view.crashes?.count ?? 0 };
 }
@@ -98,7 +99,7 @@ const times: ReadonlySet<string> = new Set<keyof Report | keyof ReportedPrerequi
  */
 export function renderStatusMetrics(view: StatusView): string {
   const { level, state } = healthOf(view);
-  const { stoppedOnPurpose, crashesInARow } = evidenceOf(view);
+  const { stoppedOnPurpose, crashesInARow } = pickEvidence(view);
   return exposition([
     ['node_health', checkStatus[level]],
     ['node_state', 1, { state }],

@@ -19,7 +19,8 @@ import type { ClusterFacts, ReadinessLook } from '../services/readiness.ts';
 import { endOf, whyServiceDown } from '../systemd/failures.ts';
 import type { UnitDetails } from '../systemd/properties.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { inTime, type Inspection } from './inspection.ts';
+import { runCheckWithTimeout } from '../checks/time-limit.ts';
+import type { Inspection } from './inspection.ts';
 import type { BootFailure, BootUnit, LiveDaemon, StatusView } from './view.ts';
 
 export type UnitsView = Pick<
@@ -41,9 +42,9 @@ export async function inspectUnits(config: Config | undefined, inspection: Inspe
   const { caller, ports, signal } = inspection;
   const isUser = caller.bus === 'user';
   const listed = config?.services.map(({ unit }) => unit) ?? (await installedDaemons(ports));
-  const isWhole = isUser || [corosync, pacemaker].every(one => listed.includes(one));
-  const units = isWhole ? listed : [...listed, ...(await enabledButUnlisted(listed, ports.systemd))];
-  const [bootUnit, ofFailedUnits, lockspace, crashLoops, ...checks] = await Promise.all([
+  const isListComplete = isUser || [corosync, pacemaker].every(daemon => listed.includes(daemon));
+  const units = isListComplete ? listed : [...listed, ...(await enabledButUnlisted(listed, ports.systemd))];
+  const [bootUnit, failedUnitObstacles, lockspace, crashLoops, ...checks] = await Promise.all([
     isUser ? undefined : inspectBootUnit(ports),
     isUser ? [] : inspectFailedUnits(units, ports),
     isUser ? undefined : abandonedLockspace(ports.files),
@@ -53,8 +54,8 @@ export async function inspectUnits(config: Config | undefined, inspection: Inspe
 
   // Query only the responsive daemons for cluster problems, because one that has just hung would delay the status
   // again.
-  const answering = checks.filter(mayBeAsked).map(({ daemon }) => daemon.unit);
-  const { view, node } = checks.find(one => one.answer?.view)?.answer ?? {};
+  const answering = checks.filter(isResponsive).map(({ daemon }) => daemon.unit);
+  const { view, node } = checks.find(check => check.answer?.view)?.answer ?? {};
   const {
     obstacles,
     byCheck,
@@ -70,7 +71,7 @@ export async function inspectUnits(config: Config | undefined, inspection: Inspe
     daemons: checks.map(({ daemon }) => daemon),
     finished: checks.filter(({ isFinished }) => isFinished).map(({ daemon }) => daemon.unit),
     cluster: mergeClusterFacts(checks),
-    obstacles: lockspace ? [lockspace] : [...obstacles, ...standing, ...crashLoops, ...ofFailedUnits],
+    obstacles: lockspace ? [lockspace] : [...obstacles, ...standing, ...crashLoops, ...failedUnitObstacles],
   };
 }
 
@@ -87,19 +88,19 @@ async function installedDaemons({ files }: Pick<Ports, 'files'>): Promise<string
  * True if muster may send the daemon further queries: it has answered its readiness check, or is active and has no such
  * check.
  */
-function mayBeAsked({ daemon, cluster }: DaemonCheck): boolean {
+function isResponsive({ daemon, cluster }: DaemonCheck): boolean {
   if (cluster) return true;
   return daemon.ready ?? (daemon.active === 'active' && !daemon.detail);
 }
 
-/** The checks leave out a daemon that does not answer, so they have cleared nothing then. */
+/** The checks skip a daemon that does not answer, so their result must not clear a stored alarm then. */
 function mayUpdateAlarms(checks: readonly DaemonCheck[], { caller }: Inspection): boolean {
   return caller.isPrivileged && caller.bus === 'system' && !checks.some(isSilentDaemon);
 }
 
 function isSilentDaemon(check: DaemonCheck): boolean {
   const { unit, active } = check.daemon;
-  return [corosync, pacemaker, pacemakerRemote].includes(unit) && active === 'active' && !mayBeAsked(check);
+  return [corosync, pacemaker, pacemakerRemote].includes(unit) && active === 'active' && !isResponsive(check);
 }
 
 /**
@@ -138,7 +139,7 @@ async function inspectSecondRole({ systemd }: Ports): Promise<Obstacle[]> {
  */
 async function inspectFallback({ files }: Ports): Promise<Obstacle[]> {
   const noted = await readFallbackNote(files);
-  return noted.length > 0 ? noted : fellBack(`${fallbackUnit} has failed`);
+  return noted.length > 0 ? noted : describeFallbackStart(`${fallbackUnit} has failed`);
 }
 
 /**
@@ -147,10 +148,10 @@ async function inspectFallback({ files }: Ports): Promise<Obstacle[]> {
  */
 export async function readFallbackNote(files: Pick<Ports['files'], 'read'>): Promise<Obstacle[]> {
   const note = (await files.read(fallbackNote).catch(logError))?.trim();
-  return note ? fellBack(note) : [];
+  return note ? describeFallbackStart(note) : [];
 }
 
-function fellBack(message: string): Obstacle[] {
+function describeFallbackStart(message: string): Obstacle[] {
   const remedy = 'see why: journalctl -b -u muster -u muster-fallback; repair that; then: systemctl restart muster';
   return [{ code: 'fell-back', severity: 'warning', effect: 'muster could not run', blocks: false, message, remedy }];
 }
@@ -165,11 +166,11 @@ async function inspectBootUnit({ systemd }: Pick<Ports, 'systemd'>): Promise<Boo
     isEnabled: unitFileState.startsWith('enabled'),
     active: activeState,
     isStarting: activeState === 'activating' || isQueued || subState === 'auto-restart',
-    failure: activeState === 'failed' ? failureOf(details) : undefined,
+    failure: activeState === 'failed' ? describeFailure(details) : undefined,
   };
 }
 
-function failureOf(details: UnitDetails): BootFailure {
+function describeFailure(details: UnitDetails): BootFailure {
   return {
     exitStatus: endOf(details).exitStatus || undefined,
     how: whyServiceDown(details).fact,
@@ -197,7 +198,7 @@ async function inspectDaemon(unit: string, config: Config | undefined, inspectio
 
   const readiness = isUp(state) ? builtInReadiness(unit, config, ports) : undefined;
   if (readiness === undefined) return { daemon };
-  const answer = await inTime(inspection, ({ signal }) => readiness.look(signal));
+  const answer = await runCheckWithTimeout(inspection, ({ signal }) => readiness.look(signal));
   return withReadiness(daemon, answer, inspection);
 }
 
@@ -215,9 +216,9 @@ function builtInReadiness(unit: string, config: Config | undefined, ports: Ports
 
 /** Adds the answer of a readiness check to the daemon. `answer` is undefined if the check took too long. */
 function withReadiness(daemon: LiveDaemon, answer: ReadinessLook | undefined, inspection: Inspection): DaemonCheck {
-  const { caller, patience } = inspection;
+  const { caller, timeoutMs } = inspection;
   const cluster = answer?.cluster;
-  const reason = answer?.reason ?? `no answer within ${formatDuration(patience)}: it hangs, or this node is too busy`;
+  const reason = answer?.reason ?? `no answer within ${formatDuration(timeoutMs)}: it hangs, or this node is too busy`;
   if (answer?.status === 'met') return { daemon: { ...daemon, ready: true, detail: reason }, cluster, answer };
 
   // A failed check means "not ready" only for root, because the cluster daemons do not answer other users.

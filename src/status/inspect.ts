@@ -28,7 +28,7 @@ import type { FileView, StatusView } from './view.ts';
 import { inspectWaitingUnits, nothingWaits, warnOfLeftDown } from './waiting-units.ts';
 
 /** How long `muster status` waits for a daemon's answer. A busy daemon must not count as one that hangs. */
-const patience: Milliseconds = 5000;
+const timeoutMs: Milliseconds = 5000;
 
 /**
  * Gathers the node's status once, and reports on stderr what it cannot see. Pass `forecast` to reuse a recent
@@ -37,7 +37,7 @@ const patience: Milliseconds = 5000;
 export async function inspectNode(
   caller: Observer,
   signal: AbortSignal,
-  manner: Pick<Inspection, 'isBrief'>,
+  options: Pick<Inspection, 'isBrief'>,
   forecast?: NextBoot,
 ): Promise<StatusView> {
   const { host, bootId } = caller.system.identity();
@@ -54,25 +54,41 @@ export async function inspectNode(
     enable: await forThisNode(enableCluster(config?.services ?? []), caller.host.files),
     lastBoot: await forThisNode(seeLastBoot, caller.host.files),
   };
-  const stored = { host, bootId, file: await fileViewOf(caller, loaded), optional, crashes, commands, ...lastRun };
+  const stored = {
+    host,
+    bootId,
+    file: await inspectConfigFile(caller, loaded),
+    optional,
+    crashes,
+    commands,
+    ...lastRun,
+  };
 
-  const asking = caller.withPortsToLook(async ports => {
-    const inspection = { caller, ports, signal, patience, ...manner };
+  const gathering = caller.withPortsToLook(async ports => {
+    const inspection = { caller, ports, signal, timeoutMs, ...options };
     const [units, rechecks, nextBoot, { waiting, stopped, leftDown }] = await Promise.all([
       inspectUnits(config, inspection).then(seen => withNeeds(seen, loaded, inspection)),
       ended && config ? recheck(ended, config, inspection) : [],
       config && !lastRun.running ? forecastIfRunning(config, inspection, forecast) : undefined,
       caller.bus === 'system' ? inspectWaitingUnits(ports) : nothingWaits,
     ]);
-    const fall = ended && (await diagnoseLaterFailure(ended, units.daemons, inspection));
+    const laterFailure = ended && (await diagnoseLaterFailure(ended, units.daemons, inspection));
     const disabled = config && caller.usesBootFile && (await isClusterDisabled(config, ports));
-    const live = { ...units, rechecks, fall, nextBoot, waiting, isDisabled: disabled === true, sawSystemd: true };
+    const live = {
+      ...units,
+      rechecks,
+      laterFailure,
+      nextBoot,
+      waiting,
+      isDisabled: disabled === true,
+      sawSystemd: true,
+    };
     // A run in progress may still request the units.
     const obstacles = [...units.obstacles, ...warnOfLeftDown(lastRun.running ? [] : leftDown)];
     return withEvidence({ ...stored, ...live, obstacles, stoppedUnits: stopped }, inspection);
   });
 
-  return asking.catch(async (error: unknown) => {
+  return gathering.catch(async (error: unknown) => {
     if (!(error instanceof SystemdError)) throw error;
     caller.notice('daemons-unseen', { reason: error.message });
     const obstacles = await readFallbackNote(caller.host.files);
@@ -95,7 +111,7 @@ async function withNeeds(
   return { ...units, obstacles, unchecked: [...units.unchecked, ...unchecked] };
 }
 
-/** Adds what helps to understand a problem. A node that is OK is spared these questions. */
+/** Adds the failed units, and whether a stop was intended. muster skips these queries on a node that is OK. */
 async function withEvidence(view: StatusView, inspection: Inspection): Promise<StatusView> {
   if (healthOf(view).level === 'OK') return { ...view, failCounts: [] };
   const shown = view.daemons.map(({ unit }) => unit);
@@ -137,7 +153,7 @@ async function readRun(caller: Observer): Promise<Pick<StatusView, 'report' | 'r
   return { report, running: undefined, writtenAtMs: undefined, isUnseen };
 }
 
-async function fileViewOf(caller: Observer, { diagnostics }: LoadResult): Promise<FileView> {
+async function inspectConfigFile(caller: Observer, { diagnostics }: LoadResult): Promise<FileView> {
   if (!diagnostics) return { is: 'valid' };
   const path = caller.givenFile ?? defaultFile;
   const isMissing = (await caller.host.files.type(path).catch(logErrorAndUse('unreadable'))) === undefined;

@@ -14,28 +14,29 @@ import { dateOf } from '../lib/iso-time.ts';
 import { missedPrerequisites } from '../report/phrases/outcome.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { inTime, type Inspection } from './inspection.ts';
+import { runCheckWithTimeout } from '../checks/time-limit.ts';
+import type { Inspection } from './inspection.ts';
 import { guardOf } from './node-files.ts';
 import type { Recheck, StatusView } from './view.ts';
 
-const patience: Milliseconds = 3000;
+const timeoutMs: Milliseconds = 3000;
 
 /**
  * Checks again the prerequisites that the last run missed, or else the cause of its failure. Returns an empty list if
  * only another start can show whether the cause is gone.
  */
 export async function recheck(report: Report, config: Config, inspection: Inspection): Promise<Recheck[]> {
-  const attempt = (perform: (bounded: Inspection) => Promise<Recheck | undefined>) =>
-    inTime({ ...inspection, patience }, perform).catch(logError);
+  const tryCheck = (check: (bounded: Inspection) => Promise<Recheck | undefined>) =>
+    runCheckWithTimeout({ ...inspection, timeoutMs }, check).catch(logError);
 
   const checks = missedPrerequisites(report).map(async missed => {
-    const seen = await attempt(bounded => recheckPrerequisite(missed, config, bounded));
+    const seen = await tryCheck(bounded => recheckPrerequisite(missed, config, bounded));
     const fact = `${missed.name} gave no answer now, and was not met in the last run: ${missed.detail}`;
     return { name: missed.name, ...(seen ?? { isResolved: false, fact }) };
   });
   if (checks.length > 0) return Promise.all(checks);
 
-  const cause = await attempt(bounded =>
+  const cause = await tryCheck(bounded =>
     report.outcome === 'held' ? recheckHold(report, config, bounded) : recheckFailure(report, config, bounded),
   );
   return cause ? [cause] : [];
@@ -47,7 +48,7 @@ async function recheckPrerequisite(
   { ports, signal }: Inspection,
 ): Promise<Recheck> {
   const { name } = missed;
-  const current = config.prerequisites.find(one => one.name === name);
+  const current = config.prerequisites.find(prerequisite => prerequisite.name === name);
   if (!current) return { isResolved: true, fact: `${name} is no longer in the file` };
   // `corosync -t` writes to the logs, and on a running node the forecast watches corosync.conf and the ring address.
   if (current.spec.kind === 'corosync-config' && isUp(await ports.systemd.unit(corosync)))
@@ -114,7 +115,7 @@ export async function diagnoseLaterFailure(
   report: Report,
   daemons: StatusView['daemons'],
   { ports, signal }: Inspection,
-): Promise<StatusView['fall']> {
+): Promise<StatusView['laterFailure']> {
   const worked = report.services.filter(({ state }) => state === 'ready').map(({ unit }) => unit);
   const culprit = daemons.find(({ unit, active }) => active === 'failed' && worked.includes(unit))?.unit;
   if (culprit === undefined || report.exitCode !== 0) return undefined;

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { findingsByHand, prerequisiteFindings } from '../../src/checks/run.ts';
-import { look as lookAt } from '../../src/checks/node-facts.ts';
+import { look } from '../../src/checks/node-facts.ts';
 import { createVirtualClock } from '../harnesses/simulation/clock.ts';
 import { createVirtualCommands } from '../harnesses/simulation/commands.ts';
 import { sayVersions } from '../support/new-enough.ts';
@@ -18,29 +18,33 @@ import { findings } from './support/start-findings.ts';
 const clock = createVirtualClock();
 const tools = { clock, commands: createVirtualCommands(clock), signal: new AbortController().signal };
 
-const look = async ({ file = '', units = {}, files: changes = {}, commands = {} }: Omit<Case, 'when' | 'found'>) => {
+const runCase = async ({ file = '', units = {}, files: changes = {}, commands = {} }: Omit<Case, 'when' | 'found'>) => {
   const systemd = fakeSystemd(node(units));
   const scripted = createVirtualCommands(createVirtualClock());
   sayVersions(scripted);
   scripted.answer(['systemctl', 'list-sockets', '--no-legend', '--full'], {});
   for (const [argv, answer] of Object.entries(commands)) scripted.answer(argv.split(' '), answer);
   const ports = { systemd, files: files({ ...programs, ...changes }), commands: scripted };
-  const found = await findingsByHand(lookAt(config(file), ports), { ...tools, commands: scripted });
+  const found = await findingsByHand(look(config(file), ports), { ...tools, commands: scripted });
   return { found, systemd, commands: scripted };
 };
 
-test.each([...cases, ...combinationCases, ...rareCases])('$when', async ({ found: expected, ...one }) => {
-  const { found } = await look(one);
+test.each([...cases, ...combinationCases, ...rareCases])('$when', async ({ found: expected, ...testCase }) => {
+  const { found } = await runCase(testCase);
   const lines = found.map(({ code, severity, message }) => `${code} ${severity}: ${message}`);
   expect(withFacts(lines, expected)).toEqual(expected);
 });
 
-/** The codes in the source of `muster plan`. Those of units that are down are in src/systemd/failures.ts. */
+/** The codes in the folders of the file and node checks. Those of units that are down are in src/systemd/failures.ts. */
 function codesOfChecks(): string[] {
-  const folder = new URL('../../src/checks/', import.meta.url);
-  const sources = readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    .filter(path => /^(file|node)\/.*\.ts$/.test(path))
-    .map(path => readFileSync(new URL(path, folder), 'utf8'));
+  const members = [
+    new URL('../../src/checks/file/units.ts', import.meta.url),
+    new URL('../../src/checks/node/fencing.ts', import.meta.url),
+  ];
+  const sources = members
+    .flatMap(member => readdirSync(new URL('.', member), { recursive: true, withFileTypes: true }))
+    .filter(entry => entry.isFile())
+    .map(({ parentPath, name }) => readFileSync(`${parentPath}/${name}`, 'utf8'));
   return sources.flatMap(source => [...source.matchAll(/\bcode: '([a-z-]+)'/g)].map(([, code = '']) => code));
 }
 
@@ -55,18 +59,22 @@ test('every code has a case', () => {
     'on-demand',
     'listener-untested',
     'crash-loop',
+    'crashes-in-a-row',
+    'failed-units',
   ];
   expect(codesOfChecks().filter(code => !seen.has(code) && !ofOwnTests.includes(code))).toEqual([]);
 });
 
 test('each finding says what to do', async () => {
-  for (const one of cases) for (const { remedy } of (await look(one)).found) expect(remedy).not.toBe('');
+  for (const testCase of cases) for (const { remedy } of (await runCase(testCase)).found) expect(remedy).not.toBe('');
 });
 
 test('none names pcs where only crmsh is installed', async () => {
   const all = [...cases, ...combinationCases, ...rareCases];
   const found = await Promise.all(
-    all.map(async one => (await look({ ...one, files: { ...one.files, '/usr/sbin/crm': '' } })).found),
+    all.map(
+      async testCase => (await runCase({ ...testCase, files: { ...testCase.files, '/usr/sbin/crm': '' } })).found,
+    ),
   );
   const remedies = found.flat().map(({ remedy }) => remedy);
   expect(remedies.filter(remedy => /\bpcs /.test(remedy))).toEqual([]);
@@ -76,7 +84,7 @@ test('none names pcs where only crmsh is installed', async () => {
 test('without systemd there is one note and no exception', async () => {
   const gone = () => Promise.reject(new Error('cannot connect to /run/dbus/system_bus_socket'));
   const systemd = { unit: gone, settings: gone, order: gone, list: gone };
-  const found = await findings(lookAt(config(store), { systemd, files: files(programs) }));
+  const found = await findings(look(config(store), { systemd, files: files(programs) }));
   expect(found.map(({ code }) => code)).toEqual(['not-visible']);
   expect(found[0]?.message).toContain('deadlocks');
 });
@@ -84,12 +92,12 @@ test('without systemd there is one note and no exception', async () => {
 test('a run asks no other node', async () => {
   const asked = peerCases.find(({ commands }) => commands !== undefined);
   const ports = { systemd: fakeSystemd(node()), files: files({ ...programs, ...asked?.files }) };
-  const found = await findings(lookAt(config(''), ports));
+  const found = await findings(look(config(''), ports));
   expect(found).toEqual([]);
 });
 
 test('each unit is asked for once, however many checks look at it, and their states all at once', async () => {
-  const { systemd } = await look({ file: store, units: { 'store.service': safe } });
+  const { systemd } = await runCase({ file: store, units: { 'store.service': safe } });
   expect(systemd.calls).toHaveLength(new Set(systemd.calls).size);
   // The prerequisites, and the targets on the way to them.
   expect(systemd.calls.filter(call => call.startsWith('list'))).toEqual(['list 1', 'list 3']);
@@ -102,7 +110,7 @@ test.each([
   const callsWith = async (count: number) => {
     const names = Array.from({ length: count }, (_, index) => `p${index}`);
     const unit = { activeState: 'active', wantedBy: ['multi-user.target'], before } as const;
-    const { systemd } = await look({
+    const { systemd } = await runCase({
       file: `prerequisites:\n${names.map(name => `  ${name}: { unit: ${name}.service }\n`).join('')}`,
       units: Object.fromEntries(names.map(name => [`${name}.service`, unit])),
     });
@@ -120,7 +128,7 @@ test('a check of one prerequisite explains only why that one cannot be met', asy
   });
   const found = await prerequisiteFindings(
     ['a', 'c'],
-    lookAt(config(file), { systemd: fakeSystemd(units), files: files({}) }),
+    look(config(file), { systemd: fakeSystemd(units), files: files({}) }),
     tools,
   );
   expect(found).toMatchObject([
@@ -133,7 +141,7 @@ test('a check of one prerequisite asks systemd nothing once it is cancelled', as
   const systemd = fakeSystemd(node());
   await prerequisiteFindings(
     ['store'],
-    lookAt(config(store), { systemd, files: files({}) }, { signal: AbortSignal.abort() }),
+    look(config(store), { systemd, files: files({}) }, { signal: AbortSignal.abort() }),
     tools,
   );
   expect(systemd.calls).toEqual([]);

@@ -1,4 +1,4 @@
-/** Finds what this node knows beside a problem, without knowing any agent: its failed units and its earlier crashes. */
+/** Finds the failed units and the earlier crashes of this node, which often explain a problem of the cluster. */
 import { isOfMuster } from '../../gate/units.ts';
 import { forThisNode, seeLastBoot } from '../../cluster/remedies.ts';
 import type { Config } from '../../config/config.ts';
@@ -16,23 +16,23 @@ export async function otherFailedUnits(
   return failed.filter(unit => !known.includes(unit) && !isOfMuster(unit)).toSorted();
 }
 
-/** Describes a row of crashes. One alone is no row. */
+/** Returns a warning if the node has crashed at least twice in a row. */
 export function describeCrashes(
   crashes: number,
-  most: number | undefined,
-  lastBoot = seeLastBoot,
+  maxUncleanBoots: number | undefined,
+  lastBootCommand = seeLastBoot,
 ): Finding | undefined {
   if (crashes < 2) return undefined;
   const message = `this node has crashed, was fenced or lost power ${crashes} times in a row`;
   const limit =
-    most === undefined
+    maxUncleanBoots === undefined
       ? 'to end a fence loop, add `rejoin: { maxUncleanBoots: 2 }` to the prerequisites file'
-      : `muster holds it after more than ${most} (maxUncleanBoots)`;
+      : `muster holds it after more than ${maxUncleanBoots} (maxUncleanBoots)`;
   return {
     code: 'crashes-in-a-row',
     severity: 'warning',
     message,
-    remedy: `to find out why: ${lastBoot}; ${limit}`,
+    remedy: `to find out why: ${lastBootCommand}; ${limit}`,
   };
 }
 
@@ -42,18 +42,14 @@ export async function findEvidence(
   hasProblem: boolean,
   ports: Ports,
 ): Promise<Finding[]> {
-  const crashes = describeCrashes(
-    await countCrashes(ports.files),
-    rejoin.maxUncleanBoots,
-    await forThisNode(seeLastBoot, ports.files),
-  );
+  const crashCount = await countCrashes(ports.files);
+  const lastBootCommand = await forThisNode(seeLastBoot, ports.files);
+  const crashes = describeCrashes(crashCount, rejoin.maxUncleanBoots, lastBootCommand);
   const found = crashes ? [crashes] : [];
-  const failed = hasProblem
-    ? await otherFailedUnits(
-        services.map(({ unit }) => unit),
-        ports,
-      )
-    : [];
+  if (!hasProblem) return found;
+
+  const serviceUnits = services.map(({ unit }) => unit);
+  const failed = await otherFailedUnits(serviceUnits, ports);
   if (failed.length === 0) return found;
 
   const message = `${joinNames(failed, mostNamed)} ${failed.length === 1 ? 'has' : 'have'} failed in this boot`;

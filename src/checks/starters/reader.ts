@@ -14,8 +14,8 @@ export interface Reader extends Pick<Files, 'list'> {
   read(path: string): Promise<string | undefined>;
   /** Returns the real path of an executable file. */
   executable(path: string): Promise<string | undefined>;
-  /** True once the whole search has taken too long. */
-  isOverdue(): boolean;
+  /** Adds a failure and returns true once the whole search has taken too long. */
+  recordIfOverdue(): boolean;
   /** One sentence for each file that muster could not read. */
   readonly failures: ReadonlySet<string>;
 }
@@ -27,13 +27,16 @@ const searchTimeout: Milliseconds = 20_000;
 export function createReader(files: Files, { clock, signal }: Limits): Reader {
   const failures = new Set<string>();
   const deadline = clock.now() + searchTimeout;
-  // Each call that hangs blocks one of the four threads of Node.js, so the first one ends the search.
+  // Each call that hangs may block a thread of Node.js, so the first one ends the search.
   let hangs = false;
 
-  async function attempt<Value>(path: string, ask: (path: string) => Promise<Value>): Promise<Value | undefined> {
+  async function accessWithTimeout<Value>(
+    path: string,
+    access: (path: string) => Promise<Value>,
+  ): Promise<Value | undefined> {
     if (hangs) return undefined;
     try {
-      const answer = await within(ask(path), timeout, clock, signal);
+      const answer = await within(access(path), timeout, clock, signal);
       if (answer !== timedOut) return answer;
       hangs = true;
       failures.add(`${path} gave no answer within ${formatDuration(timeout)}`);
@@ -44,17 +47,17 @@ export function createReader(files: Files, { clock, signal }: Limits): Reader {
     return undefined;
   }
 
-  function cached<Value>(ask: (path: string) => Promise<Value>): (path: string) => Promise<Value | undefined> {
+  function cached<Value>(access: (path: string) => Promise<Value>): (path: string) => Promise<Value | undefined> {
     const answers = new Map<string, Value | undefined>();
     return async path => {
-      if (!answers.has(path)) answers.set(path, await attempt(path, ask));
+      if (!answers.has(path)) answers.set(path, await accessWithTimeout(path, access));
       return answers.get(path);
     };
   }
 
   return {
     failures,
-    isOverdue() {
+    recordIfOverdue() {
       if (clock.now() < deadline) return false;
       failures.add(`the search did not end within ${formatDuration(searchTimeout)}`);
       return true;

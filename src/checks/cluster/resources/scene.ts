@@ -31,14 +31,14 @@ export function sceneOf(
   const resources = wholeResources(view);
   const entries = resources.flatMap(resource => resource.names.map(name => ({ name, resource })));
   const groups = Map.groupBy(entries, ({ name }) => name);
-  const ofBundles = new Set(view.resources.flatMap(({ id, replica }) => (replica === undefined ? [] : id)));
+  const bundleNodes = new Set(view.resources.flatMap(({ id, replica }) => (replica === undefined ? [] : id)));
 
   return {
     view,
     cib,
     resources,
     byName: new Map([...groups].map(([name, own]) => [name, own.map(({ resource }) => resource)])),
-    hosts: view.nodes.filter(({ name }) => !ofBundles.has(name)),
+    hosts: view.nodes.filter(({ name }) => !bundleNodes.has(name)),
     failures: Map.groupBy(failures, ({ resource }) => resource),
     failCounts: Map.groupBy(view.failCounts, ({ resource }) => resource),
     bans: Map.groupBy(view.bans, ({ resource }) => resource),
@@ -56,7 +56,7 @@ export function factsOf<Fact>({ names }: WholeResource, table: ReadonlyMap<strin
 /** Returns each resource that the given one cannot run without, together with that dependency. */
 export function primariesOf(resource: WholeResource, { cib, byName }: Scene): (readonly [WholeResource, Dependency])[] {
   const all = factsOf(resource, cib.dependencies).flatMap(need =>
-    (byName.get(need.on) ?? []).map(one => [one, need] as const),
+    (byName.get(need.on) ?? []).map(required => [required, need] as const),
   );
   return all.filter(([primary]) => primary !== resource);
 }
