@@ -1,10 +1,11 @@
 /** Predicts whether an address of this node is there again after a boot. */
 import { clusterNodes, nodeNamed, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { knownAddresses } from '../cluster/host-names.ts';
+import { linksNow } from '../outlook/network/current-links.ts';
 import { networkOutlook, savedSettingsOf } from '../outlook/network/network.ts';
 import { lost, notKnown, unlessLost, type Lost, type Outlook, type RunningNode } from '../outlook/outlook.ts';
 import type { SavedSettings } from '../outlook/network/saved-settings.ts';
-import { familyOf, linksNow, type Link } from './ip.ts';
+import { familyOf, type Link } from './ip.ts';
 
 export async function addressOutlook(written: string, node: RunningNode): Promise<Outlook> {
   const [address = ''] = written.split('%');

@@ -1,13 +1,9 @@
 /** `clock: synchronised` is met when a time daemon keeps this machine's clock. muster polls it. */
 import * as z from 'zod/mini';
 import { installHints } from '../cluster/remedies.ts';
-import { timeDaemons } from '../cluster/units.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { duration, noted } from '../lib/schema.ts';
 import type { CommandResult, Ports } from '../ports.ts';
-import { byLastBoot, returns, unitFolder } from '../outlook/outlook.ts';
-import { startsAtBoot, unitOutlook } from '../outlook/units.ts';
-import { isUp } from '../systemd/systemd.ts';
 import { broken, met, polledKind, unknown, unmet, type Observation } from './condition.ts';
 import { mapped, optional, withRules } from './fields.ts';
 
@@ -44,15 +40,6 @@ export const clock = polledKind({
     return `clock ${clock}${byDaemon}${within}`;
   },
   rehearsed: ({ daemon }) => ['the clock is synchronised', daemon ? chronyUnsynchronised : unsynchronised],
-  async afterReboot({ daemon }, node) {
-    const units = timeDaemons.filter(unit => unit.startsWith(daemon ?? ''));
-    const starts = await Promise.all(units.map(unit => startsAtBoot(unit, node)));
-    if (starts.includes(true)) return returns;
-    const running = (await node.ports.systemd.list(units)).find(isUp);
-    return running
-      ? unitOutlook(running.id, node)
-      : byLastBoot(node, 'muster knows no time daemon that starts at boot', [unitFolder]);
-  },
   poll: (settings, ports) => ({ look: signal => look(settings, ports, signal), tryTimeout }),
 });
 

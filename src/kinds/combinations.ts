@@ -6,7 +6,6 @@ import * as z from 'zod/mini';
 import type { Milliseconds } from '../lib/duration.ts';
 import { noted } from '../lib/schema.ts';
 import type { Clock } from '../ports.ts';
-import { atLeastOf, byLastBoot, unitFolder, unlessLost } from '../outlook/outlook.ts';
 import {
   met,
   unknown,
@@ -49,8 +48,6 @@ function listKind(key: string, metWhen: string, needed: (parts: number) => numbe
     parts: { path: [key], form: 'list' },
     schema: mapped(z.strictObject({ [key]: listOfParts }), given => ({ parts: given[key] ?? [] })),
     describe: ({ parts }, describePart) => `${key} (${listed(parts.map(describePart), ', ')})`,
-    afterReboot: async ({ parts }, _node, outlookOf) =>
-      atLeastOf(needed(parts.length), await Promise.all(parts.map(outlookOf))),
     condition: ({ parts }, { clock }, _polling, conditionOf) =>
       combined(parts.map(conditionOf), seen => atLeastMet(needed(parts.length), seen), clock),
   };
@@ -75,7 +72,6 @@ export const atLeast: Kind<CombinedSettings & { readonly count: number }> = {
   parts: { path: ['atLeast', 'of'], form: 'list' },
   schema: mapped(z.strictObject({ atLeast: possibleCountOf }), ({ atLeast: { count, of } }) => ({ count, parts: of })),
   describe: ({ count, parts }, describePart) => `at least ${count} of (${listed(parts.map(describePart), ', ')})`,
-  afterReboot: async ({ count, parts }, _node, outlookOf) => atLeastOf(count, await Promise.all(parts.map(outlookOf))),
   condition: ({ count, parts }, { clock }, _polling, conditionOf) =>
     combined(parts.map(conditionOf), seen => atLeastMet(count, seen), clock),
 };
@@ -84,10 +80,6 @@ export const not: Kind<CombinedSettings> = {
   ...listKind('not', 'its part was checked and is not met', () => 1),
   parts: { path: ['not'], form: 'one' },
   schema: mapped(z.strictObject({ not: part }), ({ not }) => ({ parts: [not] })),
-  // Predicts whether `not:` is met after a reboot. If the unwanted thing exists now, the running cluster may have
-  // created it, so muster predicts "unknown" and does not warn.
-  afterReboot: async (_settings, node) =>
-    unlessLost(await byLastBoot(node, 'a boot may bring what must be missing', [unitFolder]), 'doubtful'),
   condition: ({ parts }, { clock }, _polling, conditionOf) => combined(parts.map(conditionOf), notMet, clock),
 };
 

@@ -9,7 +9,6 @@ import { redactFileText, redactOutput, redactWords, withoutPiecesOf } from '../l
 import { duration, noted } from '../lib/schema.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
-import { byLastBoot, unitFolder } from '../outlook/outlook.ts';
 import { concealed, placeholder, realOf } from './concealed.ts';
 import { broken, met, polledKind, unknown, unmet, type Observation } from './condition.ts';
 import { containsField, mapped, matches, shorten } from './fields.ts';
@@ -51,7 +50,6 @@ export const command = polledKind({
   schema,
   describe: ({ command }) => `command ${shownCommand(command)}`,
   conceal: settings => concealed(settings, { command: programOnly(settings.command) }),
-  afterReboot: (_settings, node) => byLastBoot(node, 'muster cannot tell what its command depends on', [unitFolder]),
   poll: (settings, ports) => ({ look: signal => look(settings, ports, signal), tryTimeout: settings.tryTimeout }),
 });
 

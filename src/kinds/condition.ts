@@ -10,7 +10,6 @@ import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { ReasonCode } from '../lib/reason-code.ts';
 import { messageOf } from '../lib/text.ts';
 import type { Clock, Ports } from '../ports.ts';
-import type { Outlook, RunningNode } from '../outlook/outlook.ts';
 
 /**
  * An `unmet` condition can still be met. For a `broken` one, waiting longer cannot help. An `unknown` one could not be
@@ -145,15 +144,6 @@ export interface Kind<Settings> {
    * the simulation shows only "met" or "not met".
    */
   rehearsed?(settings: Settings): Rehearsed;
-  /**
-   * Predicts whether the prerequisite is met again after a reboot. muster also checks it now, so this method needs to
-   * examine only the configuration.
-   */
-  afterReboot(
-    settings: Settings,
-    node: RunningNode,
-    outlookOf: (part: PartSpec) => Promise<Outlook>,
-  ): Outlook | Promise<Outlook>;
   condition(
     settings: Settings,
     ports: Ports,

@@ -8,24 +8,18 @@
  * muster checks again when links, addresses or corosync.conf change. It also polls, because no event says when a host
  * name begins to resolve.
  */
-import { dirname } from 'node:path';
 import * as z from 'zod/mini';
-import { bindNetworks, clusterNodes, confSections, corosyncConfPath, usualConf } from '../cluster/corosync-conf.ts';
+import { corosyncConfPath, usualConf } from '../cluster/corosync-conf.ts';
 import { corosync } from '../cluster/units.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
 import { clauses } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
-import { filesBelow } from '../outlook/changes.ts';
-import { cachedDaily } from '../outlook/daily-cache.ts';
-import { atLeastOf, lost, notKnown, returns, unlessLost, type Outlook, type RunningNode } from '../outlook/outlook.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { met, polledKind, unmet, type Observation, type PartSpec } from './condition.ts';
-import { logFilesOf } from './corosync-quiet.ts';
-import { testConfig, testConfigQuietly } from './corosync-test.ts';
-import { isInNetwork, linksNow, localLinks, readLinks } from './ip.ts';
-import { addressesOf, nodeByHostname, onChange, watchConf } from './peers.ts';
+import { met, polledKind, unmet, type Observation } from './condition.ts';
+import { testConfig } from './corosync-test.ts';
+import { localLinks, readLinks } from './ip.ts';
+import { onChange, watchConf } from './peers.ts';
 import { checkRingAddresses, describeMissingCarrier, resolveRings, ringHint } from './ring-addresses.ts';
 
 interface Settings {
@@ -43,7 +37,7 @@ interface Settings {
  */
 const whenMet = 60_000;
 /** The short time limit for `corosync -t` when no start depends on it, for example because corosync already runs. */
-const briefLimit: Milliseconds = 10_000;
+export const briefLimit: Milliseconds = 10_000;
 /**
  * The time limit for `corosync -t` if muster cannot read TimeoutStartSec= of corosync.service. It is systemd's default
  * for that setting.
@@ -63,8 +57,6 @@ export const corosyncConfig = polledKind<Settings>({
     `${usualConf} is valid`,
     unmet('no interface has the ring address of this node', ringHint(undefined, false), 'no-ring-address'),
   ],
-  afterReboot: async (_settings, node, outlookOf) =>
-    unlessLost((await refusalOutlook(node)) ?? (await ringOutlook(node, outlookOf)), 'harmless'),
   poll: (settings, ports) => ({
     look: createCheck(settings, ports),
     tryTimeout: longest,
@@ -145,7 +137,7 @@ async function startOf({ systemd }: Ports): Promise<{ readonly limit: Millisecon
  * True if the directory is a StateDirectory= or LogsDirectory= of corosync.service, as used since corosync 3.1.10.
  * systemd creates those when corosync first starts, so muster ignores that `corosync -t` finds one missing.
  */
-async function isMadeBySystemd(folder: string, { commands }: Ports, signal: AbortSignal): Promise<boolean> {
+export async function isMadeBySystemd(folder: string, { commands }: Ports, signal: AbortSignal): Promise<boolean> {
   const properties = ['--property=StateDirectory', '--property=LogsDirectory'];
   const argv = ['systemctl', 'show', ...properties, corosync];
   const { stdout } = await commands.run(argv, { timeout: briefLimit, signal });
@@ -153,66 +145,4 @@ async function isMadeBySystemd(folder: string, { commands }: Ports, signal: Abor
   const named = (property: string, parent: string) =>
     (new RegExp(`^${property}=(.*)$`, 'm').exec(stdout)?.[1] ?? '').split(' ').map(name => `${parent}/${name}`);
   return [...named('StateDirectory', '/var/lib'), ...named('LogsDirectory', '/var/log')].includes(folder);
-}
-
-// The following functions predict whether corosync will accept corosync.conf and find its ring address after a reboot.
-
-/** Besides corosync.conf, a change to one of these paths can alter the result of `corosync -t`. */
-const testDependsOn = ['/etc/corosync', '/etc/hosts', '/etc/hostname', '/etc/nsswitch.conf', '/usr/sbin/corosync'];
-
-/** The daemon writes into its folders, so only their presence is an input. */
-async function testDaily(node: RunningNode): ReturnType<typeof testConfigQuietly> {
-  const { files } = node.ports;
-  const path = await corosyncConfPath(files);
-  const text = (await files.read(path)) ?? '';
-  const settings = (key: string) => confSections(text).flatMap(({ values }) => values.get(key) ?? []);
-  const paths = await filesBelow([path, ...settings('keyfile'), ...testDependsOn], files);
-
-  const folders = ['/var/lib/corosync', ...settings('state_dir'), ...logFilesOf(text).map(dirname)];
-  const values = [
-    await Promise.all(folders.map(folder => files.type(folder))),
-    await files.read('/proc/sys/kernel/hostname'),
-    // DHCP clients write this file again at each renewal.
-    await files.read('/etc/resolv.conf'),
-  ];
-  return cachedDaily({ key: 'corosync -t', paths, values, isAlarm: ({ status }) => status !== 'met' }, node, () =>
-    testConfigQuietly({ path, text }, node),
-  );
-}
-
-/** Says why corosync would refuse corosync.conf at the next boot. Returns undefined if corosync would accept it. */
-async function refusalOutlook(node: RunningNode): Promise<Outlook | undefined> {
-  const { ports, signal } = node;
-  const { status, reason, hint = '', isUnproved, missingFolder } = await testDaily(node);
-  if (status === 'met') return undefined;
-  if (missingFolder !== undefined && (await isMadeBySystemd(missingFolder, ports, signal))) return undefined;
-  if (status === 'broken') return lost('program-missing', reason, hint);
-
-  // While the cluster is down, the network may be down too, as during an image build. A name or address that is missing
-  // then says nothing about the next boot.
-  const needsNetwork = /does not resolve|No valid name found|No interfaces defined/.test(reason);
-  if (isUnproved || (needsNetwork && !node.isClusterUp)) return notKnown(reason);
-  return lost('corosync-refuses', reason, hint);
-}
-
-/** Predicts whether this node has a ring address after a reboot. One ring is enough. */
-async function ringOutlook(node: RunningNode, outlookOf: (part: PartSpec) => Promise<Outlook>): Promise<Outlook> {
-  const { ports, signal } = node;
-  const text = (await ports.files.read(await corosyncConfPath(ports.files))) ?? '';
-  const nodes = clusterNodes(text);
-  const here = (await linksNow(node)).flatMap(({ addresses }) => addresses);
-  const isHere = (address: string | undefined) => here.some(({ local }) => local === address);
-  const own =
-    (await nodeByHostname(nodes, ports)) ?? nodes.find(({ addresses }) => addresses.map(canonicalAddress).some(isHere));
-
-  const answers = await Promise.all((own?.addresses ?? []).map(name => addressesOf(name, briefLimit, ports, signal)));
-  const listed = answers.flatMap(each => each.find(isHere) ?? each[0] ?? []);
-  // If corosync.conf has no nodelist, corosync 2 uses as ring address the local address in the network of each
-  // `bindnetaddr`.
-  const bound = bindNetworks(text).flatMap(network => here.find(address => isInNetwork(address, network))?.local ?? []);
-  const rings = nodes.length > 0 ? listed : bound;
-
-  if (rings.length === 0) return notKnown('muster cannot tell which ring address is that of this node');
-  if (rings.every(isLoopback)) return returns;
-  return atLeastOf(1, await Promise.all(rings.map(address => outlookOf({ kind: 'address', settings: { address } }))));
 }

@@ -7,18 +7,16 @@ import { corosync } from '../cluster/units.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { ReasonCode } from '../lib/reason-code.ts';
 import { shellQuote } from '../lib/shell.ts';
-import type { Asker } from '../outlook/owners.ts';
 import type { CommandResult, Ports } from '../ports.ts';
 import { broken, met, unknown, unmet, type Observation } from './condition.ts';
-import { notInstalled, runWithoutLogs } from './corosync-quiet.ts';
 
-interface ConfFile {
+export interface ConfFile {
   readonly path: string;
   /** The content of corosync.conf, or an empty string if it cannot be read. */
   readonly text: string;
 }
 
-interface Tested extends Observation {
+export interface Tested extends Observation {
   /**
    * True if `corosync -t` hung, could not run or ended with an unexpected status. corosync itself may then still be
    * able to start.
@@ -30,16 +28,8 @@ interface Tested extends Observation {
   readonly mayLackRing?: true;
 }
 
-function testCommand({ path }: ConfFile): string[] {
+export function testCommand({ path }: ConfFile): string[] {
   return ['corosync', '-t', ...(path === usualConf ? [] : ['-c', path])];
-}
-
-/** Tests the file for a forecast. Throws if corosync gives no answer. */
-export async function testConfigQuietly(conf: ConfFile, asker: Asker): Promise<Tested> {
-  const result = await runWithoutLogs(testCommand(conf), conf, asker);
-  if (result.exitCode === 0) return met(`${conf.path} is valid`);
-  if (result.exitCode === notInstalled) return broken('corosync is not installed', installHints.corosync);
-  return invalid(result, conf, { message: reasonFrom(`${result.stderr}\n${result.stdout}`), isFromLog: false });
 }
 
 export async function testConfig(
@@ -105,7 +95,11 @@ interface Complaint {
   readonly isFromLog: boolean;
 }
 
-function invalid({ exitCode, signal }: CommandResult, conf: ConfFile, { message, isFromLog }: Complaint): Tested {
+export function invalid(
+  { exitCode, signal }: CommandResult,
+  conf: ConfFile,
+  { message, isFromLog }: Complaint,
+): Tested {
   const lead = isFromLog ? `; ${logLeads.corosync}` : ': ';
   const problem = badName.test(message) ? 'has a name that does not resolve' : 'is not valid';
   const reason = `${conf.path} ${problem}${lead}${message || `corosync -t ended with ${exitCode ?? signal ?? 'no status'}`}`;
@@ -171,7 +165,7 @@ async function messageInLog(
  * Extracts the error from the output of corosync: the first line that is not a warning or a notice. It strips the time,
  * the severity, the subsystem and prefixes such as "parse error in config".
  */
-function reasonFrom(output: string): string {
+export function reasonFrom(output: string): string {
   const isRemark = /^(?:\w{3} +\d+ [\d:.]+ +)?(?:warning|notice|info|debug) +\[/;
   const line = output.split('\n').find(text => text.trim() !== '' && !isRemark.test(text)) ?? '';
   return line

@@ -7,8 +7,6 @@ import { untilAborted } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
-import { byLastBoot, unitFolder } from '../outlook/outlook.ts';
-import { startsAtBoot, unitOutlook } from '../outlook/units.ts';
 import { isUnitName } from '../systemd/unit-name.ts';
 import { inspectUnitRemedy, whyNotLoaded } from '../systemd/failures.ts';
 import { askForReason, asUnknown, eventKind, met, unmet, type Observation } from './condition.ts';
@@ -45,11 +43,6 @@ export const dbus = eventKind({
   metWhen: 'the name on the system bus has an owner',
   schema: z.strictObject({ dbus: wellKnownName }),
   describe: ({ dbus }) => `dbus ${dbus}`,
-  async afterReboot({ dbus: name }, node) {
-    const unit = await activatedUnit(name, node.ports.files);
-    if (unit !== undefined && (await startsAtBoot((await node.unit(unit)).id, node))) return unitOutlook(unit, node);
-    return byLastBoot(node, `muster knows no unit of the boot that takes the name ${name}`, [unitFolder]);
-  },
   condition({ dbus: name }, ports) {
     const look = () =>
       observe(name, ports).catch(asUnknown(`${name} cannot be checked, because the bus did not answer`));
@@ -106,7 +99,7 @@ const folders = [
  * Returns the systemd unit that D-Bus starts on demand for this bus name. An unreadable service file gives undefined
  * and no error, because the check itself does not need the unit.
  */
-async function activatedUnit(name: string, files: Ports['files']): Promise<string | undefined> {
+export async function activatedUnit(name: string, files: Ports['files']): Promise<string | undefined> {
   for (const folder of folders) {
     const text = await files.read(`${folder}/${name}.service`).catch(logError);
     if (text !== undefined) return /^SystemdService[ \t]*=[ \t]*(\S+)[ \t]*$/m.exec(text)?.[1];

@@ -9,13 +9,12 @@ import { untilAborted } from '../lib/async.ts';
 import { logErrorAndUse } from '../lib/debug-log.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
-import { deviceOutlook } from '../outlook/devices.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { deviceUnitName, simplifyPath } from '../systemd/unit-name.ts';
 import { checker, eventKind, met, unmet, type Observation } from './condition.ts';
 import { textField, withRules } from './fields.ts';
 import { multipathMapOf } from './multipath.ts';
-import { countField, describePattern, matchesOutlook, needsPattern, pathsOf } from './path.ts';
+import { countField, describePattern, needsPattern, pathsOf } from './path.ts';
 
 /** This socket exists where udev runs. Containers have no udev, and systemd has no device units there. */
 const udevSocket = '/run/udev/control';
@@ -45,8 +44,6 @@ export const device = eventKind({
   }),
   describe: ({ device, count }) => `device ${describePattern(device, count)}`,
   rehearsed: ({ device }) => [`${device} exists`, unmet(`${device} does not exist`, noDisk)],
-  afterReboot: ({ device, count }, node) =>
-    count === undefined ? deviceOutlook(device, node) : matchesOutlook(device, count, node, deviceOutlook),
   condition({ device, count }, ports) {
     // No event reports when a multipath device loses its last path or regains one, so muster polls such a device.
     let hasMap = false;

@@ -9,7 +9,7 @@ import { simplifyPath } from '../systemd/unit-name.ts';
 import { concealed, realOf } from './concealed.ts';
 import { asUnknown, met, polledKind, unmet, type Observation } from './condition.ts';
 import { containsField, mapped, matches, optional, shorten, textField, tryTimeoutField, withRules } from './fields.ts';
-import { noAnswer, serverOutlook, unanswered } from './network.ts';
+import { noAnswer, unanswered } from './network.ts';
 
 const defaultTimeout = 10_000;
 const example = '`https://nas.example.com:8443/health`';
@@ -98,7 +98,6 @@ export const http = polledKind({
     judgeAnswer(given, noAnswer),
     given.tryTimeout ?? defaultTimeout,
   ],
-  afterReboot: (settings, node) => serverOutlook(serverOf(settings), node),
   poll: ({ tryTimeout = defaultTimeout, ...settings }, ports) => ({
     tryTimeout,
     async look(signal) {

@@ -5,7 +5,6 @@ import { ignoreAbort, untilAborted } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import { canonicalAddress, networkAddress } from '../lib/ip-address.ts';
 import type { Commands, Ports } from '../ports.ts';
-import type { RunningNode } from '../outlook/outlook.ts';
 import { checker, unknown, type Condition, type Observation } from './condition.ts';
 
 // One `ip monitor` process serves all prerequisites about links, addresses and routes. muster takes each line of its
@@ -262,16 +261,6 @@ export function readLinks({ commands }: Pick<Ports, 'commands'>, signal: AbortSi
   return askLinks(commands, signal);
 }
 
-/**
- * Returns the network interfaces of this node, for predicting the next boot. All prerequisites share one call of `ip`.
- * Throws if that fails.
- */
-export async function linksNow(node: RunningNode): Promise<readonly Link[]> {
-  const reading = await node.once('links', () => readLinks(node.ports, node.signal));
-  if ('problem' in reading) throw new Error(reading.problem);
-  return reading.links;
-}
-
 export const localLinks = subject<{ links: Link[] }>('network interfaces', readLinks);
 
 export const isUsable = ({ tentative, dadfailed }: LinkAddress): boolean => !tentative && !dadfailed;
@@ -287,3 +276,5 @@ export function isInNetwork({ local, prefixlen }: LinkAddress, network: string):
   if (familyOf(local) !== familyOf(network)) return false;
   return prefixlen === undefined || networkAddress(local, prefixlen) === networkAddress(network, prefixlen);
 }
+
+export { linksNow } from '../outlook/network/current-links.ts';

@@ -6,30 +6,28 @@
  * minutes if one path is dead, and on RHEL stays active after a failed login.
  */
 import * as z from 'zod/mini';
-import { automaticTargets, iscsiSessions, loginUnits, recordFolders, type IscsiSession } from '../cluster/iscsi.ts';
+import { automaticTargets, iscsiSessions, loginUnits, type IscsiSession } from '../cluster/iscsi.ts';
 import { within } from '../lib/async.ts';
 import { logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { CommandResult, Ports } from '../ports.ts';
-import { recordsOf, toLogInAtBoot } from '../outlook/devices.ts';
-import { lost, lostUnlessUnchanged, returns, type Lost } from '../outlook/outlook.ts';
 import { asUnknown, met, pollingCondition, unmet, type Kind, type Observation } from './condition.ts';
 import { textField } from './fields.ts';
 
-const anyTarget = 'any';
+export const anyIscsiTarget = 'any';
 /** Matches the name of an iSCSI target, such as `iqn.2004-01.com.example:san` (RFC 3720 and RFC 3980). */
 const targetName = /^(iqn|eui|naa)\.[\w.:-]{1,219}$/i;
 
 const target = textField({
   error: 'must be `any` or the name of a target, such as `iqn.2004-01.com.example:san`',
   read(text) {
-    if (text.toLowerCase() === anyTarget) return anyTarget;
+    if (text.toLowerCase() === anyIscsiTarget) return anyIscsiTarget;
     return targetName.test(text) ? text : undefined;
   },
   explain: (_text, shown) =>
     `\`${shown}\` cannot be an iSCSI target: write \`any\`, or a name that \`iscsiadm -m node\` lists, such as \`iqn.2004-01.com.example:san\``,
   pattern: '^([Aa][Nn][Yy]$|[A-Za-z]{3}\\.)',
-  examples: [anyTarget, 'iqn.2004-01.com.example:san'],
+  examples: [anyIscsiTarget, 'iqn.2004-01.com.example:san'],
 });
 
 const seeLogin = 'see: iscsiadm -m node; journalctl -b -u iscsid';
@@ -43,12 +41,6 @@ export const iscsi: Kind<{ readonly iscsi: string }> = {
   schema: z.strictObject({ iscsi: target }),
   describe: ({ iscsi }) => `iscsi ${iscsi}, logged in by muster`,
   rehearsed: ({ iscsi }) => [`logged in to ${named(iscsi)}`, unmet(`not logged in to ${named(iscsi)}`, seeLogin)],
-  async afterReboot({ iscsi }, node) {
-    const records = await recordsOf(node);
-    const isAny = iscsi === anyTarget;
-    if (records.some(({ name, hosts }) => (isAny ? hosts.length > 0 : isSame(name, iscsi)))) return returns;
-    return lostUnlessUnchanged(node, missingLogin(iscsi, records[0]?.name), recordFolders);
-  },
   condition({ iscsi }, ports, polling) {
     const initiator = new Initiator(iscsi, ports);
     const look = (): Promise<Observation> =>
@@ -61,28 +53,16 @@ export const iscsi: Kind<{ readonly iscsi: string }> = {
   },
 };
 
-/**
- * Builds the warning that the next boot would not log in to the wanted iSCSI target. `recorded` is the first target
- * that open-iscsi knows, which the remedy names.
- */
-function missingLogin(wanted: string, recorded: string | undefined): Lost {
-  if (wanted !== anyTarget)
-    return lost('login-not-at-boot', `open-iscsi has no record of ${wanted}`, toLogInAtBoot(wanted, false));
-
-  const remedy = toLogInAtBoot(recorded ?? 'TARGET', recorded !== undefined);
-  return lost('login-not-at-boot', 'no iSCSI login is automatic', remedy);
-}
-
 function named(wanted: string): string {
-  return wanted === anyTarget ? 'any iSCSI target' : wanted;
+  return wanted === anyIscsiTarget ? 'any iSCSI target' : wanted;
 }
 
 async function sessionsTo(wanted: string, { files }: Ports): Promise<IscsiSession[]> {
   const sessions = await iscsiSessions(files);
-  return sessions.filter(({ target }) => wanted === anyTarget || isSame(target, wanted));
+  return sessions.filter(({ target }) => wanted === anyIscsiTarget || isSameIscsiTarget(target, wanted));
 }
 
-function isSame(one: string, other: string): boolean {
+export function isSameIscsiTarget(one: string, other: string): boolean {
   return one.toLowerCase() === other.toLowerCase();
 }
 
@@ -150,8 +130,8 @@ class Initiator {
   async #logins(): Promise<string[][]> {
     const wanted = this.#wanted;
     const automatic = await automaticTargets(this.#ports.files).catch(logErrorAndUse([]));
-    const targets = automatic.filter(({ name }) => wanted === anyTarget || isSame(name, wanted));
-    if (wanted !== anyTarget && targets.length === 0) return [['--targetname', wanted, '--login']];
+    const targets = automatic.filter(({ name }) => wanted === anyIscsiTarget || isSameIscsiTarget(name, wanted));
+    if (wanted !== anyIscsiTarget && targets.length === 0) return [['--targetname', wanted, '--login']];
     const modes = targets.some(({ hasOnboot }) => hasOnboot) ? ['automatic', 'onboot'] : ['automatic'];
     return modes.map(mode => [`--loginall=${mode}`]);
   }
@@ -163,7 +143,7 @@ class Initiator {
     if (working.length === 0) return;
     // One `iscsiadm --rescan` for all sessions is cheaper, but may hang at a session whose path is dead. If there is
     // such a session, muster scans each working one separately.
-    const isOneCall = this.#wanted === anyTarget && working.length === sessions.length;
+    const isOneCall = this.#wanted === anyIscsiTarget && working.length === sessions.length;
     const scopes = isOneCall ? [[]] : working.map(({ id }) => ['--sid', id]);
     await Promise.all(scopes.map(scope => this.#scanUnlessRunning(scope)));
   }

@@ -2,12 +2,9 @@
 import * as z from 'zod/mini';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import { shellQuote } from '../lib/shell.ts';
-import { networkOutlook } from '../outlook/network/network.ts';
-import { notKnown } from '../outlook/outlook.ts';
-import { addressOutlook } from './address-outlook.ts';
 import { eventKind, met, unmet, type Observation } from './condition.ts';
 import { firstOf, scopedAddressPattern, scopedIPv6, textField } from './fields.ts';
-import { isUsable, linksNow, localLinks, type Link } from './ip.ts';
+import { isUsable, localLinks, type Link } from './ip.ts';
 
 // `link: IFACE` is met when the network interface has a carrier.
 
@@ -35,12 +32,6 @@ export const link = eventKind({
   schema: z.strictObject({ link: interfaceName }),
   describe: ({ link }) => `link ${link}`,
   rehearsed: ({ link }) => [`${link} is up and has a carrier`, unmet(`${link} has no carrier`, checkCarrier)],
-  async afterReboot({ link }, node) {
-    const name = (await linksNow(node)).find(({ names }) => names.includes(link))?.name;
-    return name === undefined
-      ? notKnown(`${link} does not exist`)
-      : networkOutlook({ name, link: name, isIn: () => true }, node);
-  },
   condition: ({ link }, ports) => localLinks.condition(ports, ({ links }) => judgeLink(link, links)),
 });
 
@@ -101,7 +92,6 @@ export const address = eventKind({
   schema: z.strictObject({ address: localAddress }),
   describe: ({ address }) => `address ${address}`,
   rehearsed: ({ address }) => [`${address} is on an interface`, judgeAddress(address, [])],
-  afterReboot: ({ address }, node) => addressOutlook(address, node),
   condition: ({ address }, ports) => localLinks.condition(ports, ({ links }) => judgeAddress(address, links)),
 });
 

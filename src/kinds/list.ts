@@ -1,9 +1,12 @@
 /**
- * Exports each kind of prerequisite under its key in muster.yaml, such as `tcp`. A new kind needs one line here. Its
- * own file must also predict whether it is met after a reboot, with the helpers in reboot/.
+ * Exports each kind of prerequisite under its key in muster.yaml, such as `tcp`. To add a kind:
  *
- * Add it to findings/programs.ts if `muster plan` should warn that a program it runs is not installed. Add it to
- * findings/circular.ts if it could wait for something that only the running cluster provides.
+ * 1. Write a file like src/kinds/space.ts, and export it here.
+ * 2. Give it a row in src/outlook/forecast-by-kind.ts, which predicts
+ *    whether it is met after a reboot. The type check fails without that row.
+ * 3. If it runs a program that may not be installed, add it to src/checks/node/programs.ts.
+ * 4. If it could wait for something that only the running cluster provides, add it to
+ *    src/checks/file/circular.ts.
  */
 export { clock } from './clock.ts';
 export { all, any, atLeast, not } from './combinations.ts';

@@ -12,7 +12,6 @@ import { lookAgain, untilAborted, type OneAtATime } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Files, Ports } from '../ports.ts';
-import { mountOutlook } from '../outlook/mounts.ts';
 import { isDevice, isUp, startIsQueued, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
 import { mountUnitName, pathOfUnit, simplifyPath } from '../systemd/unit-name.ts';
 import { inspectUnitRemedy, unmetConditions, whyNotLoaded, whySkipped } from '../systemd/failures.ts';
@@ -74,7 +73,6 @@ export const mount = eventKind({
   describe: ({ mount, fstype, options = [], writable }) =>
     ['mount', mount, fstype, ...options, writable && 'writable'].filter(Boolean).join(' '),
   rehearsed: ({ mount }) => [`${mount} is mounted`, unmet(`${mount} is not mounted`)],
-  afterReboot: (settings, node) => mountOutlook(settings, node),
   condition(settings, ports) {
     const { mount, fstype, options = [], writable } = settings;
     const unit = mountUnitName(mount);

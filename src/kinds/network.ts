@@ -4,18 +4,14 @@
  * helpers too.
  */
 import * as z from 'zod/mini';
-import { knownAddresses } from '../cluster/host-names.ts';
-import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
+import { canonicalAddress } from '../lib/ip-address.ts';
 import type { NetworkReasonCode } from '../lib/reason-code.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { NetworkFailure } from '../ports.ts';
-import { listenerOutlook } from '../outlook/listeners.ts';
-import { returns, type Outlook, type RunningNode } from '../outlook/outlook.ts';
 import { simplifyPath } from '../systemd/unit-name.ts';
 import { met, polledKind, unknown, unmet, type Observation } from './condition.ts';
 import { absolutePath, hostAndPortPattern, scopedIPv6, textField, tryTimeoutField } from './fields.ts';
 import { hangingPathHint } from './path.ts';
-import { linksNow } from './ip.ts';
 
 export const checkNames = 'check /etc/hosts and the name servers in /etc/resolv.conf';
 export const nameServers = 'check the name servers in /etc/resolv.conf and the route to them: ip route';
@@ -93,7 +89,6 @@ export const tcp = polledKind({
     unanswered(hostAndPort(tcp), noAnswer, tcp.host),
     tryTimeout,
   ],
-  afterReboot: ({ tcp }, node) => serverOutlook(tcp, node),
   poll: ({ tcp, tryTimeout = connectTimeout }, { network }) => ({
     tryTimeout,
     async look(signal) {
@@ -102,20 +97,6 @@ export const tcp = polledKind({
     },
   }),
 });
-
-/**
- * Predicts whether a server answers after a reboot. A reboot of this node does not change a server on another machine.
- */
-export async function serverOutlook(
-  { host, port }: { host: string; port: number },
-  node: RunningNode,
-): Promise<Outlook> {
-  const hosts = await node.once('hosts', () => node.ports.files.read('/etc/hosts'));
-  const own = (await linksNow(node)).flatMap(({ addresses }) => addresses.map(({ local }) => local));
-  const isOwn = (address: string) => isLoopback(address) || own.includes(address);
-  const isHere = host === 'localhost' || knownAddresses(host, hosts ?? '').some(isOwn);
-  return isHere ? listenerOutlook({ port }, node) : returns;
-}
 
 // `unix: PATH` is met when a connection to a unix socket opens.
 
@@ -139,7 +120,6 @@ export const unix = polledKind({
   schema: z.strictObject({ unix: socketPath, tryTimeout: tryTimeoutField(connectTimeout) }),
   describe: ({ unix }) => `unix ${unix}`,
   rehearsed: ({ unix }) => [`${unix} is open`, unmet(`${unix}: connection refused`)],
-  afterReboot: ({ unix: path }, node) => listenerOutlook({ path }, node),
   poll: ({ unix: path, tryTimeout = connectTimeout }, { network }) => ({
     tryTimeout,
     async look(signal) {

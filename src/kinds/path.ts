@@ -7,8 +7,6 @@ import { lookAgain, timedOut, unlessStalled, type OneAtATime } from '../lib/asyn
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { noted } from '../lib/schema.ts';
 import type { Files, Ports } from '../ports.ts';
-import { atLeastOf, notKnown, returns, unlessLost, type Outlook, type RunningNode } from '../outlook/outlook.ts';
-import { pathOutlook } from '../outlook/paths.ts';
 import { concealed, realOf } from './concealed.ts';
 import { asUnknown, checker, eventKind, met, unknown, unmet, type Condition, type Observation } from './condition.ts';
 import { absolutePath, containsField, matches, oneOf, optional, shorten, withRules } from './fields.ts';
@@ -59,12 +57,6 @@ export const path = eventKind({
     absent
       ? [`${path} does not exist`, unmet(`${path} still exists (${type})`)]
       : [`${path} exists (${type})`, unmet(`${path} does not exist`)],
-  afterReboot({ path, absent, count }, node) {
-    // With `absent: true`, a path that exists now raises no alarm for the next boot, because the running cluster may
-    // have created it.
-    if (absent) return unlessLost(returns, 'doubtful');
-    return count === undefined ? pathOutlook(path, node) : matchesOutlook(path, count, node, pathOutlook);
-  },
   condition: pathCondition,
 });
 
@@ -204,18 +196,10 @@ export function pathsOf(pattern: string, count: number | undefined, files: Reade
   };
 }
 
-export async function matchesOutlook(
+export async function expand(
   pattern: string,
-  count: number,
-  node: RunningNode,
-  outlookOf: (path: string, node: RunningNode) => Promise<Outlook>,
-): Promise<Outlook> {
-  const { matches } = await expand(pattern, node.ports.files);
-  if (matches.length < count) return notKnown(`${pattern} has too few matches`);
-  return atLeastOf(count, await Promise.all(matches.map(path => outlookOf(path, node))));
-}
-
-async function expand(pattern: string, files: Pick<Files, 'list'>): Promise<{ listed: string[]; matches: string[] }> {
+  files: Pick<Files, 'list'>,
+): Promise<{ listed: string[]; matches: string[] }> {
   const listed: string[] = [];
   let matches = [''];
 

@@ -13,7 +13,6 @@ import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
 import { noted } from '../lib/schema.ts';
 import { count, shortList } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
-import { returns } from '../outlook/outlook.ts';
 import { asUnknown, met, polledKind, unmet, type Observation } from './condition.ts';
 import { canonical, readLinks, cannotSee } from './ip.ts';
 import { echo } from './ping.ts';
@@ -37,8 +36,6 @@ export const peers = polledKind({
   }),
   describe: ({ peers }) => `peers ${peers}`,
   rehearsed: () => ['enough other nodes answered', unmet('too few other nodes answered'), 2 * connectTimeout],
-  // muster predicts that the peers still answer after a reboot, because rebooting this node does not affect them.
-  afterReboot: () => returns,
   poll: ({ peers, port }, ports) => ({
     tryTimeout: 15_000,
     nudges: (again, signal) => watchConf(ports, again, signal),

@@ -4,7 +4,6 @@ import { installHints } from '../cluster/remedies.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { NetworkReasonCode } from '../lib/reason-code.ts';
 import type { Ports } from '../ports.ts';
-import { returns } from '../outlook/outlook.ts';
 import { broken, met, polledKind, unknown, unmet, type Observation } from './condition.ts';
 import { scopedIPv6, textField, tryTimeoutField } from './fields.ts';
 import { nameOrIPv4, noAnswer, unanswered } from './network.ts';
@@ -40,7 +39,6 @@ export const ping = polledKind({
   schema: z.strictObject({ ping: pingTarget, tryTimeout: tryTimeoutField(echoTimeout) }),
   describe: ({ ping }) => `ping ${ping}`,
   rehearsed: ({ ping, tryTimeout = 1000 * waitSeconds }) => [`${ping} answers`, unanswered(ping, noAnswer), tryTimeout],
-  afterReboot: () => returns,
   poll: ({ ping, tryTimeout }, ports) => ({
     tryTimeout: tryTimeout ?? echoTimeout,
     look: signal => echo(ports, ping, signal, tryTimeout),

@@ -3,7 +3,6 @@ import * as z from 'zod/mini';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import { count } from '../lib/text.ts';
 import type { NameAnswer } from '../ports.ts';
-import { returns } from '../outlook/outlook.ts';
 import { met, polledKind, unmet, type Observation } from './condition.ts';
 import { addressPattern, firstOf, oneOf, optional, textField, tryTimeoutField, withRules } from './fields.ts';
 import { canonical } from './ip.ts';
@@ -69,7 +68,6 @@ export const resolve = polledKind({
     unmet(`${settings.resolve}${serverNote(settings.server)}: the name server does not answer`, nameServers),
     settings.tryTimeout ?? resolveTimeout,
   ],
-  afterReboot: () => returns,
   poll(settings, { network }) {
     const { resolve: name, to, server, tryTimeout = resolveTimeout } = settings;
     // With `server:` and `to:`, muster asks only for the record type of that address (A or AAAA). Some name servers

@@ -7,7 +7,6 @@ import { askCrmMon, askNodeName, withoutNumber, type ClusterResource, type CrmVi
 import { allowAllResources } from '../cluster/remedies.ts';
 import { noted } from '../lib/schema.ts';
 import { shellQuote } from '../lib/shell.ts';
-import { notKnown } from '../outlook/outlook.ts';
 import { met, polledKind, unmet, type Observation } from './condition.ts';
 import { textField } from './fields.ts';
 
@@ -31,7 +30,6 @@ export const resource = polledKind({
     }),
   }),
   describe: ({ resource, anywhere }) => `resource ${resource}${anywhere ? ' anywhere' : ''}`,
-  afterReboot: ({ resource }) => notKnown(`the cluster decides where ${resource} runs`),
   poll({ resource, anywhere }, ports) {
     // Caches pacemaker's name for this node, which does not change while pacemaker runs.
     let here: string | undefined;

@@ -6,23 +6,9 @@ import * as z from 'zod/mini';
 import { canonicalAddress, networkAddress } from '../lib/ip-address.ts';
 import { noted } from '../lib/schema.ts';
 import type { Ports } from '../ports.ts';
-import { networkOutlook } from '../outlook/network/network.ts';
-import { byLastBoot, notKnown, returns, unitFolder, type Outlook, type RunningNode } from '../outlook/outlook.ts';
-import type { SavedSettings } from '../outlook/network/saved-settings.ts';
-import { addressOutlook } from './address-outlook.ts';
 import { eventKind, met, unmet, type Observation } from './condition.ts';
 import { addressPattern, firstOf, mapped, optional, prefixPattern, textField } from './fields.ts';
-import {
-  askIp,
-  canonical,
-  familyOf,
-  isInNetwork,
-  linksNow,
-  readLinks,
-  subject,
-  type IpProblem,
-  type Subject,
-} from './ip.ts';
+import { askIp, canonical, familyOf, readLinks, subject, type IpProblem, type Subject } from './ip.ts';
 import { checkCarrier, interfaceName } from './links.ts';
 
 const defaultPrefix = { 4: '0.0.0.0/0', 6: '::/0' };
@@ -86,7 +72,7 @@ const routeFields = z.strictObject({
     default: 'main',
   }),
 });
-type RouteSettings = z.infer<typeof routeFields>;
+export type RouteSettings = z.infer<typeof routeFields>;
 
 export const route = eventKind({
   key: 'route',
@@ -94,7 +80,6 @@ export const route = eventKind({
   schema: mapped(routeFields, withDefaultPrefix),
   describe: settings => `route ${routeName(settings)}`,
   rehearsed: settings => [`the route ${routeName(settings)} exists`, judgeRoute(settings, [])],
-  afterReboot: routeOutlook,
   condition(settings, ports) {
     const routes = (settings.dev === undefined ? plainRoutes : namedRoutes)[familyOf(settings.route)];
     return routes.condition(ports, hops => judgeRoute(settings, hops));
@@ -110,48 +95,13 @@ function withDefaultPrefix(given: RouteSettings): RouteSettings {
   return { ...given, route: defaultPrefix[given.via ? familyOf(given.via) : 4] };
 }
 
-async function routeOutlook({ route, via, dev, table }: RouteSettings, node: RunningNode): Promise<Outlook> {
-  const hops = await node.once(`routes ${familyOf(route)}`, () =>
-    readRoutes(familyOf(route), true, node.ports, node.signal),
-  );
-  if ('problem' in hops) return notKnown(hops.problem);
-
-  const hop = hops.find(one => one.route === route && one.table === table && goesThrough(one, { via, dev }));
-  const name = `the route ${routeName({ route, via, dev, table })}`;
-  if (hop?.dev === undefined) return notKnown(`${name} does not exist`);
-
-  const { dev: link, protocol } = hop;
-  if (protocol === 'kernel') {
-    // The kernel adds a `proto kernel` route for the network of each local address. So the route returns after a reboot
-    // if that address does.
-    const addresses = (await linksNow(node)).find(each => each.name === link)?.addresses ?? [];
-    const source = addresses.find(address => isInNetwork(address, route.split('/')[0] ?? ''));
-    return source ? addressOutlook(source.local, node) : returns;
-  }
-
-  if (!/^(boot|static|dhcp|ra)$/.test(protocol))
-    return byLastBoot(node, `a routing daemon sets ${name} (proto ${protocol})`, [unitFolder]);
-
-  const isLearnt = protocol === 'dhcp' || protocol === 'ra';
-  function isIn({ routes, dynamicFamilies, hasOtherRoutes }: SavedSettings): boolean | undefined {
-    if (isLearnt) return dynamicFamilies.includes(familyOf(route));
-    const isSaved = routes.some(saved => saved.prefix === route && (via === undefined || saved.via === via));
-    if (!isSaved && hasOtherRoutes) return undefined;
-    // When muster reads the routes configured in NetworkManager or networkd, it does not learn which routing table they
-    // go into. So it cannot predict whether a route in a table other than `main` returns after a reboot.
-    return isSaved && table !== 'main' ? undefined : isSaved;
-  }
-
-  return networkOutlook({ name, link, isIn }, node);
-}
-
-function goesThrough(hop: Hop, { via, dev }: Pick<RouteSettings, 'via' | 'dev'>): boolean {
+export function goesThrough(hop: Hop, { via, dev }: Pick<RouteSettings, 'via' | 'dev'>): boolean {
   const usesDevice = dev === undefined || hop.dev === dev || hop.devNames?.includes(dev) === true;
   return usesDevice && (via === undefined || hop.via === via);
 }
 
 /** Names a route as `ip` writes it. */
-function routeName({ route, via, dev, table }: RouteSettings, showsTable = table !== 'main'): string {
+export function routeName({ route, via, dev, table }: RouteSettings, showsTable = table !== 'main'): string {
   const way = [via && `via ${via}`, dev && `dev ${dev}`, showsTable && `table ${table}`].filter(Boolean);
   return [route === defaultPrefix[4] ? 'default' : route, ...way].join(' ');
 }
@@ -241,7 +191,7 @@ function routesOf(family: 4 | 6, withNames: boolean): Subject<Hop[]> {
   return subject<Hop[]>('routes', (ports, signal) => readRoutes(family, withNames, ports, signal));
 }
 
-async function readRoutes(
+export async function readRoutes(
   family: 4 | 6,
   withNames: boolean,
   ports: Ports,

@@ -10,7 +10,6 @@ import { sbdDisksOf } from '../cluster/sbd.ts';
 import { sbds } from '../cluster/units.ts';
 import { count } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
-import { atLeastOf } from '../outlook/outlook.ts';
 import { daemonSettings } from '../systemd/environment-file.ts';
 import {
   asUnknown,
@@ -31,10 +30,6 @@ export const sbd: Kind<{ readonly sbd: 'disks' }> = {
   schema: z.strictObject({ sbd: z.literal('disks', { error: 'must be `disks`' }) }),
   describe: () => 'sbd disks',
   rehearsed: () => ['sbd has its disks', unmet('sbd lacks its disks')],
-  async afterReboot(_settings, node, outlookOf) {
-    const disks = await disksOf(node.ports);
-    return atLeastOf(neededOf(disks.length), await Promise.all(disks.map(outlookOf)));
-  },
   condition(_settings, ports, polling, conditionOf) {
     async function observe(signal: AbortSignal): Promise<Observation> {
       const disks = await disksOf(ports);
@@ -49,7 +44,7 @@ export const sbd: Kind<{ readonly sbd: 'disks' }> = {
  * Returns a `device` or `path` check for each disk in SBD_DEVICE. The list is empty if sbd is not enabled on this node,
  * or uses only a watchdog.
  */
-async function disksOf({ systemd, files }: Ports): Promise<PartSpec[]> {
+export async function disksOf({ systemd, files }: Ports): Promise<PartSpec[]> {
   const [units, { values }] = await Promise.all([
     Promise.all(sbds.map(unit => systemd.unit(unit))),
     daemonSettings('sbd', files),
@@ -66,7 +61,7 @@ async function disksOf({ systemd, files }: Ports): Promise<PartSpec[]> {
   );
 }
 
-function neededOf(disks: number): number {
+export function neededOf(disks: number): number {
   return Math.ceil(disks / 2);
 }
 

@@ -4,7 +4,6 @@
 import * as z from 'zod/mini';
 import { noted } from '../lib/schema.ts';
 import type { Files } from '../ports.ts';
-import { pathOutlook } from '../outlook/paths.ts';
 import { asUnknown, met, polledKind, unmet, type Observation } from './condition.ts';
 import { absolutePath } from './fields.ts';
 
@@ -25,7 +24,6 @@ export const space = polledKind({
   }),
   describe: ({ space, free }) => `space ${space} with ${free} free`,
   rehearsed: ({ space, free }) => [`${space} has at least ${free} free`, unmet(`${space} has less than ${free} free`)],
-  afterReboot: ({ space }, node) => pathOutlook(space, node),
   poll: ({ space, free }, { files }) => ({
     tryTimeout: 5000,
     look: () => observe(space, free, files).catch(asUnknown(`${space} cannot be checked`)),

@@ -6,11 +6,8 @@ import * as z from 'zod/mini';
 import { noted } from '../lib/schema.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
-import { deviceOutlook } from '../outlook/devices.ts';
-import { mountOutlook } from '../outlook/mounts.ts';
-import { idleUnitOutlook, onDemandOutlook, unitOutlook } from '../outlook/units.ts';
 import { isInactive, isUp, restartIsDue, startIsQueued, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
-import { completeUnitName, isUnitName, pathOfUnit, unitType } from '../systemd/unit-name.ts';
+import { completeUnitName, isUnitName, unitType } from '../systemd/unit-name.ts';
 import { toPullIn, stateOf, unmetConditions, whyNotLoaded, whyServiceDown, whySkipped } from '../systemd/failures.ts';
 import {
   broken,
@@ -74,12 +71,6 @@ export const unit = eventKind({
   }),
   describe: ({ unit, state, start }) =>
     `unit ${unit}${state === 'active' ? '' : ` ${state}`}${start === true ? ', started by muster' : ''}`,
-  afterReboot({ unit, state }, node) {
-    if (state === 'inactive') return idleUnitOutlook(unit, node);
-    if (unitType(unit) === 'mount') return mountOutlook({ mount: pathOfUnit(unit) }, node);
-    if (unitType(unit) === 'device') return deviceOutlook(pathOfUnit(unit), node);
-    return state === 'active' ? onDemandOutlook(unit, node) : unitOutlook(unit, node);
-  },
   condition({ unit, state, start }, ports, { startsAgain, isNegated, run }) {
     // Under `not:`, a service that is idle must not count, and one that has just restarted must.
     const isInOperation = state === 'active' && isNegated !== true;

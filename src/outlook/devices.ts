@@ -1,6 +1,7 @@
 /** Predicts whether a block device is there again after a boot. */
 import { basename } from 'node:path';
 import { iscsiRecords, iscsiSessions, loginStarters, recordFolders, type IscsiTarget } from '../cluster/iscsi.ts';
+import { anyIscsiTarget, isSameIscsiTarget } from '../kinds/iscsi.ts';
 import { shellQuote } from '../lib/shell.ts';
 import {
   atLeastOf,
@@ -13,6 +14,7 @@ import {
   unitFolder,
   type Outlook,
   type RunningNode,
+  type Lost,
 } from './outlook.ts';
 import { startsAtBoot } from './units.ts';
 
@@ -114,4 +116,24 @@ export function toLogInAtBoot(target: string, hasRecord: boolean): string {
   const automatic = `make the login automatic: iscsiadm -m node -T ${shellQuote(target)} -o update -n node.startup -v automatic`;
   // The suggested discovery command has `-o new`, because iscsiadm would otherwise overwrite the existing node records.
   return hasRecord ? automatic : `discover it: iscsiadm -m discovery -t sendtargets -p PORTAL -o new; ${automatic}`;
+}
+
+/** Predicts whether muster can log in to the target of an `iscsi:` prerequisite at the next boot. */
+export async function forecastIscsiTarget(target: string, node: RunningNode): Promise<Outlook> {
+  const records = await recordsOf(node);
+  const isAny = target === anyIscsiTarget;
+  if (records.some(({ name, hosts }) => (isAny ? hosts.length > 0 : isSameIscsiTarget(name, target)))) return returns;
+  return lostUnlessUnchanged(node, missingLogin(target, records[0]?.name), recordFolders);
+}
+
+/**
+ * Builds the warning that the next boot would not log in to the wanted iSCSI target. `recorded` is the first target
+ * that open-iscsi knows, which the remedy names.
+ */
+function missingLogin(wanted: string, recorded: string | undefined): Lost {
+  if (wanted !== anyIscsiTarget)
+    return lost('login-not-at-boot', `open-iscsi has no record of ${wanted}`, toLogInAtBoot(wanted, false));
+
+  const remedy = toLogInAtBoot(recorded ?? 'TARGET', recorded !== undefined);
+  return lost('login-not-at-boot', 'no iSCSI login is automatic', remedy);
 }

@@ -1,7 +1,10 @@
 /** Predicts whether the program behind a socket of this node starts at boot. */
+import { knownAddresses } from '../cluster/host-names.ts';
+import { isLoopback } from '../lib/ip-address.ts';
 import type { Commands } from '../ports.ts';
 import { unitOfProcess } from '../systemd/process-unit.ts';
-import { byLastBoot, lost, lostUnlessSeen, unitFolder, type Outlook, type RunningNode } from './outlook.ts';
+import { linksNow } from './network/current-links.ts';
+import { byLastBoot, lost, lostUnlessSeen, unitFolder, returns, type Outlook, type RunningNode } from './outlook.ts';
 import { unitOutlook } from './units.ts';
 
 export type Socket = { readonly path: string } | { readonly port: number };
@@ -94,4 +97,18 @@ export async function listSocketUnits(commands: Commands, signal: AbortSignal): 
   const argv = ['systemctl', 'list-sockets', '--no-legend', '--full'];
   const { stdout } = await commands.run(argv, { timeout: 10_000, signal });
   return stdout.split('\n').map(line => line.trim().split(/\s+/));
+}
+
+/**
+ * Predicts whether a server answers after a reboot. A reboot of this node does not change a server on another machine.
+ */
+export async function serverOutlook(
+  { host, port }: { host: string; port: number },
+  node: RunningNode,
+): Promise<Outlook> {
+  const hosts = await node.once('hosts', () => node.ports.files.read('/etc/hosts'));
+  const own = (await linksNow(node)).flatMap(({ addresses }) => addresses.map(({ local }) => local));
+  const isOwn = (address: string) => isLoopback(address) || own.includes(address);
+  const isHere = host === 'localhost' || knownAddresses(host, hosts ?? '').some(isOwn);
+  return isHere ? listenerOutlook({ port }, node) : returns;
 }

@@ -2,6 +2,7 @@
  * An outlook is the prediction of whether a prerequisite is met again at the next boot. The modules in this folder make
  * it for units, mounts, devices, paths and the network.
  */
+import type { PartSpec } from '../kinds/condition.ts';
 import type { WarningCode } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import type { UnitFacts } from '../systemd/systemd.ts';
@@ -137,3 +138,6 @@ export async function lostUnlessSeen(node: RunningNode, loss: Lost, dependsOn: r
  * units than the last.
  */
 export const unitFolder = '/etc/systemd/system';
+
+/** Predicts one inner check of a prerequisite, such as an entry of `any:` or a disk of sbd. */
+export type PartForecaster = (part: PartSpec) => Promise<Outlook>;

@@ -1,5 +1,6 @@
 /** Predicts whether a file is there again after a boot. */
 import { dirname } from 'node:path';
+import { expand } from '../kinds/path.ts';
 import { deviceOutlook } from './devices.ts';
 import { mountOutlook, mountTable } from './mounts.ts';
 import {
@@ -9,6 +10,8 @@ import {
   orRemove,
   returns,
   unitFolder,
+  atLeastOf,
+  notKnown,
   type Outlook,
   type RunningNode,
 } from './outlook.ts';
@@ -90,4 +93,15 @@ function tmpfilesLines(node: RunningNode): Promise<TmpfilesLine[]> {
       path: path.replace(/^(%t|\/var\/run)(?=\/)/, '/run').replace(/\/+$/, ''),
     }));
   });
+}
+
+export async function matchesOutlook(
+  pattern: string,
+  count: number,
+  node: RunningNode,
+  outlookOf: (path: string, node: RunningNode) => Promise<Outlook>,
+): Promise<Outlook> {
+  const { matches } = await expand(pattern, node.ports.files);
+  if (matches.length < count) return notKnown(`${pattern} has too few matches`);
+  return atLeastOf(count, await Promise.all(matches.map(path => outlookOf(path, node))));
 }

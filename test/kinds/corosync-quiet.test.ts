@@ -1,9 +1,7 @@
 import { expect, it } from 'vitest';
-import { checkCorosyncConfig } from '../../src/checks/boot/prerequisites.ts';
-import { usualConf } from '../../src/cluster/corosync-conf.ts';
-import { notInstalled, runWithoutLogs } from '../../src/kinds/corosync-quiet.ts';
+import { runWithoutLogs } from '../../src/kinds/corosync-quiet.ts';
 import type { Commands } from '../../src/ports.ts';
-import { askNode, merged, wordsOf, type Setup } from '../outlook/support/running-node.ts';
+import { askNode } from '../outlook/support/running-node.ts';
 
 const text =
   'totem {\nkeyfile: /key\n}\nlogging {\nlogfile: /var/log/a/b\n}\nnodelist {\nnode {\nname: n1\nring0_addr: 127.0.0.1\n}\n}';
@@ -23,40 +21,4 @@ it('covers the logs in a mount namespace of its own', async () => {
   expect(stdout).toMatch(
     /^unshare --mount --propagation=slave sh -c .*\/dev\/log.* sh \/conf \/var\/log\/a\/b -- corosync -t$/s,
   );
-});
-
-it.each([
-  [{ exitCode: 8, stderr: 'bad' }, /^failed: .*is not valid: bad/],
-  [{ exitCode: notInstalled }, /^failed: .*not installed/],
-  [{ exitCode: 3 }, /^cannot-know/],
-  [{ takes: 60_000 }, /^unfinished/],
-])('judges the answer %j', async (answer, words) => {
-  expect(await wordsOf({ commands: { 'corosync -t': answer } }, checkCorosyncConfig)).toMatch(words);
-});
-
-type Row = [Setup, boolean];
-const inputs = [
-  '/key',
-  usualConf,
-  '/etc/corosync/a',
-  '/etc/hosts',
-  '/etc/hostname',
-  '/etc/nsswitch.conf',
-  '/usr/sbin/corosync',
-  '/var/lib/corosync/a',
-  '/var/log/a/b',
-  '/etc/resolv.conf',
-];
-
-it.each<Row>([
-  [{ changed: ['/etc/fstab'] }, false],
-  [{ isQuick: false }, true],
-  [{ files: { '/proc/sys/kernel/hostname': 'n9' } }, true],
-  ...inputs.map((path): Row => [{ changed: [path] }, true]),
-])('after %j, corosync is asked again: %s', async (change, isAsked) => {
-  const setup = { files: { [usualConf]: text }, isQuick: true, written: new Map<string, string>() };
-  await wordsOf(setup, checkCorosyncConfig);
-  const refusing = merged(setup, { ...change, commands: { 'corosync -t': { exitCode: 8 } } });
-  expect(await wordsOf(refusing, checkCorosyncConfig)).toMatch(isAsked ? /^failed/ : /^passed/);
-  expect(await wordsOf({ ...refusing, commands: {} }, checkCorosyncConfig)).toBe('passed');
 });

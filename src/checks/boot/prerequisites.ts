@@ -1,16 +1,17 @@
 /**
- * Predicts whether each prerequisite will be met at the next boot. Each type of prerequisite (mount, unit and so on)
- * predicts from the node's configuration, and muster then checks whether it is met now.
+ * Predicts whether each prerequisite will be met at the next boot. The table in forecast-by-kind.ts predicts from
+ * the node's configuration, and muster then checks whether the prerequisite is met now.
  */
 import { behindTheGate } from '../../config/behind-the-gate.ts';
 import type { Config, Prerequisite } from '../../config/config.ts';
 import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
 import type { PartSpec } from '../../kinds/condition.ts';
-import { conditionOf, kindOf, leavesOf, partsOf, type ConditionSpec } from '../../kinds/spec.ts';
+import { conditionOf, leavesOf, partsOf, type ConditionSpec } from '../../kinds/spec.ts';
 import { settleAll, timedOut, within } from '../../lib/async.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { shellQuote } from '../../lib/shell.ts';
 import { messageOf } from '../../lib/text.ts';
+import { forecastPrerequisiteByKind } from '../../outlook/forecast-by-kind.ts';
 import { lost, notKnown, orRemove, returns, type Outlook } from '../../outlook/outlook.ts';
 import { CannotKnowError } from '../../outlook/owners.ts';
 import type { FindingCheck, NodeFacts } from '../node-facts.ts';
@@ -134,7 +135,7 @@ async function outlookOf(entry: Prerequisite, node: BootNode): Promise<Outlook> 
   async function ofPart(part: PartSpec): Promise<Outlook> {
     const own = part as ConditionSpec;
     const isCombined = partsOf(own).length > 0 && own.kind !== 'not';
-    const outlook = await kindOf(part).afterReboot(part.settings, node, ofPart);
+    const outlook = await forecastPrerequisiteByKind(own, node, ofPart);
     if (outlook.is === 'lost' || outlook.ifUnmetNow === 'harmless' || isCombined || !isProbed(entry, own))
       return outlook;
 

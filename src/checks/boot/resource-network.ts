@@ -4,8 +4,9 @@
  */
 import type { Resource } from '../../cluster/cib.ts';
 import { knownAddresses } from '../../cluster/host-names.ts';
-import { isInNetwork, linksNow } from '../../kinds/ip.ts';
+import { isInNetwork } from '../../kinds/ip.ts';
 import { canonicalAddress } from '../../lib/ip-address.ts';
+import { linksNow } from '../../outlook/network/current-links.ts';
 import { judgeSettings, networkOutlook, savedSettingsOf, type NetworkThing } from '../../outlook/network/network.ts';
 import { isInPrefix, isUnchangedSinceStart } from '../../outlook/network/saved-settings.ts';
 import { clusterProvides, type Provided } from '../cluster-provides.ts';

@@ -1,5 +1,6 @@
 /** Compares the route that the kernel takes to an address with the one that the saved settings would give it. */
-import { familyOf, linksNow } from '../../kinds/ip.ts';
+import { familyOf } from '../../kinds/ip.ts';
+import { linksNow } from '../../outlook/network/current-links.ts';
 import { savedSettingsOf, type NetworkThing } from '../../outlook/network/network.ts';
 import {
   isInPrefix,

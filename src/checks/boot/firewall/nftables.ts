@@ -1,5 +1,5 @@
 /** Lets nft load the saved rules into an empty network namespace, and compares them with the running ones. */
-import { linksNow } from '../../../kinds/ip.ts';
+import { linksNow } from '../../../outlook/network/current-links.ts';
 import { askOwner, CannotKnowError, outputOf } from '../../../outlook/owners.ts';
 import { runsAtBoot } from '../../../outlook/units.ts';
 import type { BootNode } from '../boot-node.ts';
