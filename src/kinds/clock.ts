@@ -4,8 +4,9 @@ import { installHints } from '../cluster/remedies.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { duration, noted } from '../lib/schema.ts';
 import type { CommandResult, Ports } from '../ports.ts';
-import { broken, met, polledKind, unknown, unmet, type Observation } from './condition.ts';
+import { broken, met, unknown, unmet, type Observation } from './condition.ts';
 import { mapped, optional, withRules } from './fields.ts';
+import { polledKind } from './polling.ts';
 
 const synchronised = mapped(
   z.enum(
@@ -27,7 +28,7 @@ const fields = z.strictObject({
 });
 type Settings = z.infer<typeof fields>;
 
-export const clock = polledKind({
+export const clockKind = polledKind({
   key: 'clock',
   metWhen: 'a time daemon has synchronised the clock, according to the kernel or chrony',
   schema: withRules(fields, ({ daemon, maxOffset }, refuse) => {

@@ -10,8 +10,9 @@ import { duration, noted } from '../lib/schema.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
 import { concealed, placeholder, realOf } from './concealed.ts';
-import { broken, met, polledKind, unknown, unmet, type Observation } from './condition.ts';
+import { broken, met, unknown, unmet, type Observation } from './condition.ts';
 import { containsField, mapped, matches, shorten } from './fields.ts';
+import { polledKind } from './polling.ts';
 
 const badExit = 'must be an exit code from 0 to 255';
 const isExitCode = (code: number) => Number.isInteger(code) && code >= 0 && code <= 255;
@@ -44,7 +45,7 @@ const schema = z.strictObject({
 });
 type Settings = z.infer<typeof schema>;
 
-export const command = polledKind({
+export const commandKind = polledKind({
   key: 'command',
   metWhen: 'the command exits with 0, or with `exit:`, and its output matches `contains:`',
   schema,

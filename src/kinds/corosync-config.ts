@@ -16,10 +16,11 @@ import type { Milliseconds } from '../lib/duration.ts';
 import { clauses } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
-import { met, polledKind, unmet, type Observation } from './condition.ts';
+import { met, unmet, type Observation } from './condition.ts';
 import { testConfig } from './corosync-test.ts';
+import { onChange, watchConf } from './corosync-watch.ts';
 import { localLinks, readLinks } from './ip.ts';
-import { onChange, watchConf } from './peers.ts';
+import { polledKind } from './polling.ts';
 import { checkRingAddresses, describeMissingCarrier, resolveRings, ringHint } from './ring-addresses.ts';
 
 interface Settings {
@@ -47,7 +48,7 @@ const usualLimit: Milliseconds = 90_000;
 const withoutLimit: Milliseconds = 300_000;
 const longest: Milliseconds = 3_600_000;
 
-export const corosyncConfig = polledKind<Settings>({
+export const corosyncConfigKind = polledKind<Settings>({
   key: 'corosync-config',
   metWhen:
     '`corosync -t` accepts corosync.conf and all its node names, and a ring address of this node is on an interface',

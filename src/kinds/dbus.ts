@@ -9,7 +9,8 @@ import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
 import { isUnitName } from '../systemd/unit-name.ts';
 import { inspectUnitRemedy, whyNotLoaded } from '../systemd/failures.ts';
-import { askForReason, asUnknown, eventKind, met, unmet, type Observation } from './condition.ts';
+import { asUnknown, met, unmet, type Observation } from './condition.ts';
+import { askForReason, eventKind } from './event-driven.ts';
 import { textField } from './fields.ts';
 
 const example = 'org.freedesktop.NetworkManager';
@@ -38,7 +39,7 @@ const wellKnownName = textField({
   examples: [example, 'org.freedesktop.UDisks2', 'fi.w1.wpa_supplicant1'],
 });
 
-export const dbus = eventKind({
+export const dbusKind = eventKind({
   key: 'dbus',
   metWhen: 'the name on the system bus has an owner',
   schema: z.strictObject({ dbus: wellKnownName }),

@@ -11,10 +11,11 @@ import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { deviceUnitName, simplifyPath } from '../systemd/unit-name.ts';
-import { checker, eventKind, met, unmet, type Observation } from './condition.ts';
+import { met, unmet, type Observation } from './condition.ts';
+import { checker, eventKind } from './event-driven.ts';
 import { textField, withRules } from './fields.ts';
 import { multipathMapOf } from './multipath.ts';
-import { countField, describePattern, needsPattern, pathsOf } from './path.ts';
+import { countField, describePattern, needsPattern, pathsOf } from './path-pattern.ts';
 
 /** This socket exists where udev runs. Containers have no udev, and systemd has no device units there. */
 const udevSocket = '/run/udev/control';
@@ -36,7 +37,7 @@ const devicePath = textField({
   examples: ['/dev/mapper/data', '/dev/disk/by-id/wwn-0x5000c500a1b2c3d4', '/dev/drbd0'],
 });
 
-export const device = eventKind({
+export const deviceKind = eventKind({
   key: 'device',
   metWhen: 'the block device exists, udev has finished with it, and a multipath map has a working path',
   schema: withRules(z.strictObject({ device: devicePath, count: countField }), ({ device, count }, refuse) => {

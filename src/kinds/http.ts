@@ -7,9 +7,10 @@ import { logError } from '../lib/debug-log.ts';
 import type { CertificateProblem, HttpAnswer, HttpFailure, Ports } from '../ports.ts';
 import { simplifyPath } from '../systemd/unit-name.ts';
 import { concealed, realOf } from './concealed.ts';
-import { asUnknown, met, polledKind, unmet, type Observation } from './condition.ts';
+import { asUnknown, met, unmet, type Observation } from './condition.ts';
 import { containsField, mapped, matches, optional, shorten, textField, tryTimeoutField, withRules } from './fields.ts';
 import { noAnswer, unanswered } from './network.ts';
+import { polledKind } from './polling.ts';
 
 const defaultTimeout = 10_000;
 const example = '`https://nas.example.com:8443/health`';
@@ -82,7 +83,7 @@ const fields = z.strictObject({
 });
 type Settings = z.infer<typeof fields>;
 
-export const http = polledKind({
+export const httpKind = polledKind({
   key: 'http',
   metWhen: 'the server answers with status 2xx, or with `status:`, and the body matches `contains:`',
   schema: withRules(fields, ({ http, method, contains, ca }, refuse) => {

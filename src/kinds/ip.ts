@@ -5,7 +5,8 @@ import { ignoreAbort, untilAborted } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import { canonicalAddress, networkAddress } from '../lib/ip-address.ts';
 import type { Commands, Ports } from '../ports.ts';
-import { checker, unknown, type Condition, type Observation } from './condition.ts';
+import { unknown, type Condition, type Observation } from './condition.ts';
+import { checker } from './event-driven.ts';
 
 // One `ip monitor` process serves all prerequisites about links, addresses and routes. muster takes each line of its
 // output only as a sign of change, and reads the whole state again. So it does no harm if `ip monitor` drops events

@@ -11,8 +11,9 @@ import { within } from '../lib/async.ts';
 import { logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { CommandResult, Ports } from '../ports.ts';
-import { asUnknown, met, pollingCondition, unmet, type Kind, type Observation } from './condition.ts';
+import { asUnknown, met, unmet, type Kind, type Observation } from './condition.ts';
 import { textField } from './fields.ts';
+import { pollingCondition } from './polling.ts';
 
 export const anyIscsiTarget = 'any';
 /** Matches the name of an iSCSI target, such as `iqn.2004-01.com.example:san` (RFC 3720 and RFC 3980). */
@@ -33,7 +34,7 @@ const target = textField({
 const seeLogin = 'see: iscsiadm -m node; journalctl -b -u iscsid';
 const seeMapping = 'map a LUN to this node at the array; see: iscsiadm -m session -P 3';
 
-export const iscsi: Kind<{ readonly iscsi: string }> = {
+export const iscsiKind: Kind<{ readonly iscsi: string }> = {
   key: 'iscsi',
   metWhen:
     'this node is logged in to that target, or to any, and sees a disk there; muster logs in and scans while it waits',

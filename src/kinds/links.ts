@@ -1,12 +1,10 @@
-/** `link` and `address` check the network interfaces of this node. muster follows netlink events. */
+/** `link: IFACE` is met when the network interface has a carrier. muster follows netlink events. */
 import * as z from 'zod/mini';
-import { canonicalAddress } from '../lib/ip-address.ts';
 import { shellQuote } from '../lib/shell.ts';
-import { eventKind, met, unmet, type Observation } from './condition.ts';
-import { firstOf, scopedAddressPattern, scopedIPv6, textField } from './fields.ts';
-import { isUsable, localLinks, type Link } from './ip.ts';
-
-// `link: IFACE` is met when the network interface has a carrier.
+import { met, unmet, type Observation } from './condition.ts';
+import { eventKind } from './event-driven.ts';
+import { firstOf, textField } from './fields.ts';
+import { localLinks, type Link } from './ip.ts';
 
 export const checkCarrier = 'check the cable, the switch port or the lower interface';
 /**
@@ -26,7 +24,7 @@ export const interfaceName = textField({
   examples: ['eth1', 'bond0'],
 });
 
-export const link = eventKind({
+export const linkKind = eventKind({
   key: 'link',
   metWhen: 'the network interface is up and has a carrier',
   schema: z.strictObject({ link: interfaceName }),
@@ -46,83 +44,4 @@ function judgeLink(name: string, links: readonly Link[]): Observation {
   if (found.operstate === 'DORMANT')
     return unmet(`${name} is dormant`, 'it waits for 802.1X authentication or another protocol');
   return met(`${name} is up and has a carrier`);
-}
-
-// `address: IP` is met when an address of this machine can be used.
-
-/**
- * Returns the canonical form of an address without a prefix length. An IPv6 address may name its interface:
- * `fe80::1%eth1`.
- */
-const readBare = (text: string) => canonicalAddress(text) ?? scopedIPv6(text);
-
-/** Reads an address, and refuses a network. It accepts a prefix length, as `ip address` prints one, but ignores it. */
-function readAddress(text: string): string | undefined {
-  const [, bare = text, length] = /^(.+)\/(\d{1,3})$/.exec(text) ?? [];
-  const address = readBare(bare);
-  if (address === undefined || length === undefined) return address;
-
-  const hostBits = (address.includes(':') ? 128 : 32) - Number(length);
-  if (hostBits < 0) return undefined;
-  // A /31 or /127 has no network address, so both of its addresses are accepted as host addresses.
-  return hostBits > 1 && isNetwork(address, hostBits) ? undefined : address;
-}
-
-function isNetwork(address: string, hostBits: number): boolean {
-  if (address.includes(':')) return address.endsWith('::');
-  const number = address.split('.').reduce((sum, octet) => 256 * sum + Number(octet), 0);
-  return number % 2 ** hostBits === 0;
-}
-
-const localAddress = textField({
-  error: 'must be an IP address, such as `10.77.0.11` or `fd00::11`',
-  read: readAddress,
-  explain(text, shown) {
-    if (readBare(text.split('/')[0] ?? '') !== undefined)
-      return `\`${shown}\` is a network or has a wrong prefix length: write the address of this node (for a network there is \`route\`)`;
-    return `\`${shown}\` is not an IP address: write one such as \`10.77.0.11\` or \`fd00::11\` (for names there is \`tcp\`)`;
-  },
-  pattern: scopedAddressPattern.replace(/\$$/, String.raw`(/\d{1,3})?$`),
-  examples: ['10.77.0.11', 'fd00::11'],
-});
-
-export const address = eventKind({
-  key: 'address',
-  metWhen: 'the address is on an interface that is up, and is usable (not tentative)',
-  schema: z.strictObject({ address: localAddress }),
-  describe: ({ address }) => `address ${address}`,
-  rehearsed: ({ address }) => [`${address} is on an interface`, judgeAddress(address, [])],
-  condition: ({ address }, ports) => localLinks.condition(ports, ({ links }) => judgeAddress(address, links)),
-});
-
-function judgeAddress(written: string, links: readonly Link[]): Observation {
-  const [wanted = '', zone] = written.split('%');
-  const places = links
-    .filter(({ names }) => zone === undefined || names.includes(zone))
-    .flatMap(link => link.addresses.filter(({ local }) => local === wanted).map(address => ({ ...link, address })));
-  const place = places.find(({ up, address }) => up && isUsable(address)) ?? places[0];
-  if (!place) return missingAddress(wanted, zone, links);
-
-  const { name, up, address } = place;
-  const on = `${wanted} is on ${name}`;
-  if (address.dadfailed) {
-    const hint = `remove it from the other machine, then: ip link set ${shellQuote(name)} down && ip link set ${shellQuote(name)} up`;
-    return unmet(`${on}, but another machine uses it too`, hint);
-  }
-
-  if (!up) return unmet(`${on}, which is down`, `switch the interface on: ip link set ${shellQuote(name)} up`);
-  if (!address.tentative) return met(on);
-
-  const hint = 'this takes a second or two, but never ends without a carrier';
-  return unmet(`${on}, but the kernel still checks it for duplicates`, hint);
-}
-
-function missingAddress(wanted: string, zone: string | undefined, links: readonly Link[]): Observation {
-  if (zone !== undefined) return unmet(`${wanted} is not on ${zone}`, 'see all addresses: ip -brief address');
-
-  // The message for a missing address lists the existing ones, except loopback and link-local addresses.
-  const existing = links.flatMap(({ name, addresses }) =>
-    addresses.filter(({ local }) => !/^(127\.|::1$|fe80:)/.test(local)).map(({ local }) => `${local} (${name})`),
-  );
-  return unmet(`${wanted} is on no interface`, `existing addresses: ${firstOf(existing, 6) || 'none'}`);
 }

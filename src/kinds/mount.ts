@@ -15,7 +15,8 @@ import type { Files, Ports } from '../ports.ts';
 import { isDevice, isUp, startIsQueued, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
 import { mountUnitName, pathOfUnit, simplifyPath } from '../systemd/unit-name.ts';
 import { inspectUnitRemedy, unmetConditions, whyNotLoaded, whySkipped } from '../systemd/failures.ts';
-import { asUnknown, broken, checker, eventKind, met, unmet, type Condition, type Observation } from './condition.ts';
+import { asUnknown, broken, met, unmet, type Condition, type Observation } from './condition.ts';
+import { checker, eventKind } from './event-driven.ts';
 import { absolutePath, optional } from './fields.ts';
 import { unitCondition, type UnitContext, type UnitRules } from './unit-condition.ts';
 import { seeJobsBefore } from './unit.ts';
@@ -66,7 +67,7 @@ const schema = z.strictObject({
 });
 type Settings = z.infer<typeof schema>;
 
-export const mount = eventKind({
+export const mountKind = eventKind({
   key: 'mount',
   metWhen: 'something is mounted exactly there',
   schema,

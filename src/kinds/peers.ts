@@ -5,17 +5,20 @@
  */
 import * as z from 'zod/mini';
 import { readCib } from '../cluster/cib.ts';
-import { clusterNodes, nodeNamed, readCorosyncConf, usualConf, type ClusterNode } from '../cluster/corosync-conf.ts';
+import { clusterNodes, readCorosyncConf, usualConf, type ClusterNode } from '../cluster/corosync-conf.ts';
 import { getCorosyncConf, installHints } from '../cluster/remedies.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
+import { isLoopback } from '../lib/ip-address.ts';
 import { noted } from '../lib/schema.ts';
 import { count, shortList } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
-import { asUnknown, met, polledKind, unmet, type Observation } from './condition.ts';
-import { canonical, readLinks, cannotSee } from './ip.ts';
+import { asUnknown, met, unmet, type Observation } from './condition.ts';
+import { addressesOf, nodeByHostname } from './corosync-nodes.ts';
+import { watchConf } from './corosync-watch.ts';
+import { readLinks, cannotSee } from './ip.ts';
 import { echo } from './ping.ts';
+import { polledKind } from './polling.ts';
 
 const nameTimeout = 5000;
 const connectTimeout = 2000;
@@ -25,7 +28,7 @@ const badCount = 'must be `all` or a number of other nodes, such as `1`';
 const badPort = 'must be a TCP port from 1 to 65535';
 const peerCount = z.int().check(z.gte(1, badCount), z.lte(1000, badCount));
 
-export const peers = polledKind({
+export const peersKind = polledKind({
   key: 'peers',
   metWhen: 'that many other nodes of corosync.conf answer on one of their ring addresses',
   schema: z.strictObject({
@@ -123,42 +126,4 @@ function judgePeers(wanted: number, others: readonly Probe[]): Observation {
   return unmet(reason, `muster tried only TCP, because ping is missing; ${installHints.ping}`);
 }
 
-// The `corosync-config` prerequisite also uses the following helpers, which resolve node names and watch corosync.conf.
-
-export async function nodeByHostname(nodes: readonly ClusterNode[], ports: Ports): Promise<ClusterNode | undefined> {
-  const hostname = await ports.files.read('/proc/sys/kernel/hostname').catch(logError);
-  return nodeNamed(hostname?.trim() ?? '', nodes);
-}
-
-/** Resolves a ring address of corosync.conf. The list is empty if the name does not resolve. */
-export async function addressesOf(
-  name: string,
-  limit: Milliseconds,
-  { network }: Ports,
-  signal: AbortSignal,
-): Promise<string[]> {
-  const literal = canonicalAddress(name);
-  if (literal !== undefined) return [literal];
-  const answer = await network.resolve({ name, type: undefined, server: undefined }, limit, signal);
-  return 'answers' in answer ? answer.answers.map(canonical) : [];
-}
-
-export function watchConf({ files }: Ports, changed: () => void, signal: AbortSignal): void {
-  const compare = onChange(changed);
-  const read = () => void files.read(usualConf).then(compare, changed);
-  read();
-  files.watch(usualConf, read, signal);
-}
-
-/**
- * Returns a listener that calls `again` only if the value differs from the last one. inotify and `ip monitor` also send
- * events when nothing relevant has changed.
- */
-export function onChange(again: () => void): (state: unknown) => void {
-  let last: string | undefined;
-  return state => {
-    const text = JSON.stringify([state]);
-    if (last !== undefined && last !== text) again();
-    last = text;
-  };
-}
+export { addressesOf, nodeByHostname } from './corosync-nodes.ts';

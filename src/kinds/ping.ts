@@ -4,9 +4,10 @@ import { installHints } from '../cluster/remedies.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { NetworkReasonCode } from '../lib/reason-code.ts';
 import type { Ports } from '../ports.ts';
-import { broken, met, polledKind, unknown, unmet, type Observation } from './condition.ts';
+import { broken, met, unknown, unmet, type Observation } from './condition.ts';
 import { scopedIPv6, textField, tryTimeoutField } from './fields.ts';
 import { nameOrIPv4, noAnswer, unanswered } from './network.ts';
+import { polledKind } from './polling.ts';
 
 /** `ping` waits this long for an answer. */
 const waitSeconds = 2;
@@ -33,7 +34,7 @@ const pingTarget = textField({
   examples: ['gateway.example.com', '10.9.0.1', 'fe80::1%eth1'],
 });
 
-export const ping = polledKind({
+export const pingKind = polledKind({
   key: 'ping',
   metWhen: 'the host answers `ping`',
   schema: z.strictObject({ ping: pingTarget, tryTimeout: tryTimeoutField(echoTimeout) }),

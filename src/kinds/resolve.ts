@@ -3,10 +3,11 @@ import * as z from 'zod/mini';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import { count } from '../lib/text.ts';
 import type { NameAnswer } from '../ports.ts';
-import { met, polledKind, unmet, type Observation } from './condition.ts';
+import { met, unmet, type Observation } from './condition.ts';
 import { addressPattern, firstOf, oneOf, optional, textField, tryTimeoutField, withRules } from './fields.ts';
 import { canonical } from './ip.ts';
 import { checkNames, hostAndPort, nameOrIPv4, nameServers, readHostAndPort, unanswered } from './network.ts';
+import { polledKind } from './polling.ts';
 
 const resolveTimeout = 10_000;
 
@@ -52,7 +53,7 @@ const resolveFields = z.strictObject({
 const otherType =
   'can only be an IPv4 address for `type: A` and an IPv6 address for `type: AAAA`, and none for other types';
 
-export const resolve = polledKind({
+export const resolveKind = polledKind({
   key: 'resolve',
   metWhen: 'the name resolves; with `to:`, that address is among the answers',
   schema: withRules(resolveFields, ({ to, type }, refuse) => {

@@ -7,12 +7,13 @@ import { askCrmMon, askNodeName, withoutNumber, type ClusterResource, type CrmVi
 import { allowAllResources } from '../cluster/remedies.ts';
 import { noted } from '../lib/schema.ts';
 import { shellQuote } from '../lib/shell.ts';
-import { met, polledKind, unmet, type Observation } from './condition.ts';
+import { met, unmet, type Observation } from './condition.ts';
 import { textField } from './fields.ts';
+import { polledKind } from './polling.ts';
 
 const resourceName = /^[A-Za-z_][A-Za-z0-9_.-]{0,254}$/;
 
-export const resource = polledKind({
+export const resourceKind = polledKind({
   key: 'resource',
   metWhen:
     'pacemaker runs the resource on this node, and no part of it has failed or is blocked; only for a service after pacemaker',

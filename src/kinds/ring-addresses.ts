@@ -11,8 +11,8 @@ import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
 import { joinNames, shortList } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
 import { unmet, type Observation } from './condition.ts';
+import { addressesOf, nodeByHostname } from './corosync-nodes.ts';
 import { familyOf, isInNetwork, isUsable, readLinks, type Link, type LinkAddress } from './ip.ts';
-import { addressesOf, nodeByHostname } from './peers.ts';
 
 /** A ring address as corosync.conf writes it, and the addresses that it resolves to. */
 interface Ring {

@@ -6,7 +6,8 @@ import * as z from 'zod/mini';
 import { canonicalAddress, networkAddress } from '../lib/ip-address.ts';
 import { noted } from '../lib/schema.ts';
 import type { Ports } from '../ports.ts';
-import { eventKind, met, unmet, type Observation } from './condition.ts';
+import { met, unmet, type Observation } from './condition.ts';
+import { eventKind } from './event-driven.ts';
 import { addressPattern, firstOf, mapped, optional, prefixPattern, textField } from './fields.ts';
 import { askIp, canonical, familyOf, readLinks, subject, type IpProblem, type Subject } from './ip.ts';
 import { checkCarrier, interfaceName } from './links.ts';
@@ -74,7 +75,7 @@ const routeFields = z.strictObject({
 });
 export type RouteSettings = z.infer<typeof routeFields>;
 
-export const route = eventKind({
+export const routeKind = eventKind({
   key: 'route',
   metWhen: 'the route exists and is usable: not unreachable, and its interface is up with a carrier',
   schema: mapped(routeFields, withDefaultPrefix),

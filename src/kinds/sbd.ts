@@ -11,18 +11,10 @@ import { sbds } from '../cluster/units.ts';
 import { count } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
 import { daemonSettings } from '../systemd/environment-file.ts';
-import {
-  asUnknown,
-  met,
-  pollingCondition,
-  unmet,
-  withHint,
-  type Kind,
-  type Observation,
-  type PartSpec,
-} from './condition.ts';
+import { asUnknown, met, unmet, withHint, type Kind, type Observation, type PartSpec } from './condition.ts';
+import { pollingCondition } from './polling.ts';
 
-export const sbd: Kind<{ readonly sbd: 'disks' }> = {
+export const sbdKind: Kind<{ readonly sbd: 'disks' }> = {
   key: 'sbd',
   metWhen:
     'the disks that sbd needs are there: the only one of `SBD_DEVICE`, one of two, or two of three; or sbd is not enabled',

@@ -4,14 +4,15 @@
 import * as z from 'zod/mini';
 import { noted } from '../lib/schema.ts';
 import type { Files } from '../ports.ts';
-import { asUnknown, met, polledKind, unmet, type Observation } from './condition.ts';
+import { asUnknown, met, unmet, type Observation } from './condition.ts';
 import { absolutePath } from './fields.ts';
+import { polledKind } from './polling.ts';
 
 const amount = /^(\d{1,9}(?:\.\d{1,9})?) ?(?:%|([KMGTkmgt])([iI]?)([Bb]?))$/;
 const badAmount = 'must be a size such as `500MiB` or `2GB`, or a share below 100 such as `10%`';
 const isAmount = (text: string) => amount.test(text) && !(text.endsWith('%') && Number.parseFloat(text) >= 100);
 
-export const space = polledKind({
+export const spaceKind = polledKind({
   key: 'space',
   metWhen: 'the file system of the path has `free` space left for ordinary users, and a free inode',
   schema: z.strictObject({

@@ -7,7 +7,8 @@ import { ignoreAbort, untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { isDevice, isUp, restartIsDue, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
-import { askForReason, asUnknown, unknown, type Condition, type Observation, type Observer } from './condition.ts';
+import { asUnknown, unknown, type Condition, type Observation, type Observer } from './condition.ts';
+import { askForReason } from './event-driven.ts';
 import { noHistory, updateHistory, type UnitHistory } from './unit-history.ts';
 
 export interface UnitObservation extends Observation {

@@ -11,7 +11,6 @@ import { completeUnitName, isUnitName, unitType } from '../systemd/unit-name.ts'
 import { toPullIn, stateOf, unmetConditions, whyNotLoaded, whyServiceDown, whySkipped } from '../systemd/failures.ts';
 import {
   broken,
-  eventKind,
   met,
   unmet,
   type Condition,
@@ -19,6 +18,7 @@ import {
   type UnitToStart,
   type WaitingRun,
 } from './condition.ts';
+import { eventKind } from './event-driven.ts';
 import { optional, textField, unitPattern, withRules } from './fields.ts';
 import { judgeIdleService } from './idle-service.ts';
 import { checkUptime, mayHaveCrashed } from './restarted-service.ts';
@@ -60,7 +60,7 @@ const fields = z.strictObject({
   ),
 });
 
-export const unit = eventKind({
+export const unitKind = eventKind({
   key: 'unit',
   metWhen: 'the unit is active, is a oneshot that has succeeded in this boot, or has run and its socket listens',
   schema: withRules(fields, ({ unit, state, start }, refuse) => {

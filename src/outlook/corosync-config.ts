@@ -4,10 +4,10 @@ import { bindNetworks, clusterNodes, confSections, corosyncConfPath } from '../c
 import { installHints } from '../cluster/remedies.ts';
 import { broken, met } from '../kinds/condition.ts';
 import { briefLimit, isMadeBySystemd } from '../kinds/corosync-config.ts';
+import { addressesOf, nodeByHostname } from '../kinds/corosync-nodes.ts';
 import { logFilesOf, notInstalled, runWithoutLogs } from '../kinds/corosync-quiet.ts';
 import { invalid, reasonFrom, testCommand, type ConfFile, type Tested } from '../kinds/corosync-test.ts';
 import { isInNetwork } from '../kinds/ip.ts';
-import { addressesOf, nodeByHostname } from '../kinds/peers.ts';
 import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
 import { filesBelow } from './changes.ts';
 import { cachedDaily } from './daily-cache.ts';

@@ -1,6 +1,6 @@
 /** Predicts whether a file is there again after a boot. */
 import { dirname } from 'node:path';
-import { expand } from '../kinds/path.ts';
+import { expand } from '../kinds/path-pattern.ts';
 import { deviceOutlook } from './devices.ts';
 import { mountOutlook, mountTable } from './mounts.ts';
 import {

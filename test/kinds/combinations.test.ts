@@ -1,65 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { conditionOf, describeSpec } from '../../src/kinds/spec.ts';
-import { testContract } from './contract.ts';
-import { all, any, atLeast, not } from './explanations/combinations.ts';
-import { specOf, testExplanations } from './support/explain.ts';
-import { createWorld, polling, record, type World } from './support/world.ts';
-
-const portal = (last: number) => specOf('tcp', { tcp: { host: `10.9.0.${last}`, port: 3260 } });
-const store = specOf('unit', { unit: 'store.service', state: 'active' });
-const flag = specOf('path', { path: '/run/flag', absent: false, type: undefined });
-const runs = { activeState: 'active', subState: 'running' } as const;
-const masked = { loadState: 'masked' } as const;
-
-const world = (unit: Parameters<World['systemd']['set']>[1], answer: 'open' | 'refused' | 'silent') => (of: World) => {
-  of.systemd.failing = undefined;
-  of.systemd.set('store.service', unit);
-  of.network.set('10.9.0.1:3260', answer);
-};
-const failing = (of: World) => {
-  world({}, 'open')(of);
-  of.systemd.failing = 'no answer within 10s';
-};
-
-testContract({
-  spec: specOf('all', { parts: [store, portal(1)] }),
-  met: world(runs, 'open'),
-  unmet: world(runs, 'refused'),
-  broken: world(masked, 'refused'),
-  unknown: failing,
-  hangs: world(runs, 'silent'),
-});
-
-testContract({
-  spec: specOf('any', { parts: [store, portal(1)] }),
-  met: world({ activeState: 'activating', subState: 'start' }, 'open'),
-  unmet: world({ activeState: 'activating', subState: 'start' }, 'refused'),
-  hangs: world({ activeState: 'activating', subState: 'start' }, 'silent'),
-});
-
-testContract({
-  spec: specOf('atLeast', { count: 1, parts: [store, flag] }),
-  met: of => {
-    of.systemd.set('store.service', masked);
-    of.files.put('/run/flag');
-  },
-  unmet: of => {
-    of.systemd.set('store.service', masked);
-    of.files.remove('/run/flag');
-  },
-});
-
-testContract({
-  spec: specOf('not', { parts: [portal(1)] }),
-  met: world(runs, 'refused'),
-  unmet: world(runs, 'open'),
-  hangs: world(runs, 'silent'),
-});
-
-describe('all: explanations', () => testExplanations(all));
-describe('any: explanations', () => testExplanations(any));
-describe('atLeast: explanations', () => testExplanations(atLeast));
-describe('not: explanations', () => testExplanations(not));
+import { specOf } from './support/explain.ts';
+import { flag, portal, runs, store } from './support/parts.ts';
+import { createWorld, polling, record } from './support/world.ts';
 
 describe('a combination', () => {
   it('tells what is decided without waiting for a part that hangs', async () => {
@@ -136,23 +79,5 @@ describe('a combination', () => {
     expect(describeSpec(specOf('atLeast', { count: 2, parts: portals }))).toBe(
       'at least 2 of (tcp 10.9.0.1:3260, tcp 10.9.0.2:3260, tcp 10.9.0.3:3260, tcp 10.9.0.4:3260, and 2 more)',
     );
-  });
-});
-
-describe('not, before the network is up', () => {
-  const tcp = (host: string) => ({ kind: 'tcp', settings: { tcp: { host, port: 22 } } }) as const;
-  const two = { kind: 'any', settings: { parts: [tcp('10.9.0.8'), tcp('10.9.0.9')] } } as const;
-  const by = { resolve: 'old.example.com', to: undefined, server: '10.0.0.53:53', type: undefined };
-
-  it.each([
-    ['several servers', two],
-    ['a name server', { kind: 'resolve', settings: by } as const],
-  ])('%s that could not even be asked are not absent', async (_, part) => {
-    const world = createWorld();
-    const unreachable = { open: false, reasonCode: 'unreachable', reason: 'network unreachable' } as const;
-    for (const host of ['10.9.0.8', '10.9.0.9']) world.network.set(`${host}:22`, unreachable);
-    world.network.setName('old.example.com', 'silent', '10.0.0.53:53');
-    const condition = conditionOf(specOf('not', { parts: [part] }), polling, world);
-    expect((await world.clock.run(condition.look(new AbortController().signal))).status).toBe('unknown');
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { conditionOf, kinds } from '../../src/kinds/spec.ts';
 import { testContract } from './contract.ts';
-import { addresses, links } from './explanations/network.ts';
+import { links } from './explanations/network.ts';
 import { specOf, testExplanations } from './support/explain.ts';
 import { createWorld, leftovers, nothing, polling, record } from './support/world.ts';
 
@@ -44,7 +44,6 @@ function json({
 }
 
 describe('link: explanations', () => testExplanations(links));
-describe('address: explanations', () => testExplanations(addresses));
 
 describe('link and address', () => {
   it('share one monitor and one reading for all of them, and end it with the last', async () => {
@@ -137,23 +136,8 @@ describe('link and address', () => {
     ['link', { link: 'a/b' }, 'cannot be the name of a network interface'],
     ['link', { link: 'bond0.100@bond0' }, 'write `bond0.100`: what `ip link` shows after the `@`'],
     ['link', { link: ['eth1'] }, 'must be the name of a network interface, such as `eth1`'],
-    ['address', { address: '10.77.0.0/24' }, '`10.77.0.0/24` is a network'],
-    ['address', { address: '10.77.0' }, '`10.77.0` is not an IP address'],
-    ['address', { address: '10.77.0.256' }, 'is not an IP address'],
-    ['address', { address: '10.77.0.011' }, 'is not an IP address'],
-    ['address', { address: 'node1' }, 'is not an IP address'],
-    ['address', { address: '10.77.0.11%eth0' }, 'is not an IP address'],
   ] as const)('refuse %s: %j', (kind, input, message) => {
     const result = kinds[kind].schema.safeParse(input);
     expect(result.error?.issues.map(issue => issue.message)).toEqual([expect.stringContaining(message)]);
   });
-
-  it.each([
-    ['10.77.0.11', '10.77.0.11'],
-    ['FE80:0::1%eth0', 'fe80::1%eth0'],
-    ['FD00:0:0:0::11', 'fd00::11'],
-    ['::ffff:10.0.0.1', '::ffff:a00:1'],
-  ])('read the address %s', (input, address) =>
-    expect(kinds.address.schema.parse({ address: input })).toEqual({ address }),
-  );
 });

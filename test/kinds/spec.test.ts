@@ -1,6 +1,38 @@
-import { expect, it } from 'vitest';
-import { kinds } from '../../src/kinds/spec.ts';
+import { describe, expect, it } from 'vitest';
+import { failureOf } from '../../src/host/network.ts';
+import type { Observation } from '../../src/kinds/condition.ts';
+import { echo } from '../../src/kinds/ping.ts';
+import { unlessBlind } from '../../src/kinds/spec.ts';
+import { createWorld } from './support/world.ts';
 
-it('lists each kind under its key in the file', () => {
-  expect(Object.keys(kinds)).toEqual(Object.values(kinds).map(({ key }) => key));
+function statusBeneathNot(reasonCode: Observation['reasonCode']): string {
+  return unlessBlind({ status: 'unmet', reason: 'in whatever words', reasonCode }).status;
+}
+
+describe('beneath a `not`', () => {
+  it.each([
+    ['ENETUNREACH', 'unknown'],
+    ['ENETDOWN', 'unknown'],
+    ['EADDRNOTAVAIL', 'unknown'],
+    ['EAI_AGAIN', 'unknown'],
+    ['ECONNREFUSED', 'unmet'],
+    ['EHOSTUNREACH', 'unmet'],
+    ['ETIMEDOUT', 'unmet'],
+    ['ENOTFOUND', 'unmet'],
+    ['EWHATEVER', 'unmet'],
+  ])('a connection that ends with %s is %s', (code, status) =>
+    expect(statusBeneathNot(failureOf(Object.assign(new Error(code), { code })).reasonCode)).toBe(status),
+  );
+
+  it.each([
+    ['ping: connect: Network is unreachable', 'unknown'],
+    ['ping: old.example.com: Temporary failure in name resolution', 'unknown'],
+    ['ping: old.example.com: Name or service not known', 'unmet'],
+  ])('`%s` is %s', async (stderr, status) => {
+    const world = createWorld();
+    world.commands.answer(['ping', '-n', '-c', '1', '-W', '2', 'old.example.com'], { exitCode: 2, stderr });
+    const answer = await world.clock.run(echo(world, 'old.example.com', new AbortController().signal));
+    if (answer.status !== 'unmet') throw new Error('it was asked');
+    expect(statusBeneathNot(answer.reasonCode)).toBe(status);
+  });
 });

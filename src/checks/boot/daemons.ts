@@ -4,6 +4,7 @@ import { cibPath } from '../../cluster/cib.ts';
 import { confSections, corosyncConfPath, readCorosyncConf } from '../../cluster/corosync-conf.ts';
 import { corosync, pacemaker } from '../../cluster/units.ts';
 import { runWithoutLogs } from '../../kinds/corosync-quiet.ts';
+import { splitQuotedWords } from '../../lib/quoted-words.ts';
 import { cachedDaily } from '../../outlook/daily-cache.ts';
 import { askOwner, firstLineOf, outputOf } from '../../outlook/owners.ts';
 import type { CommandResult } from '../../ports.ts';
@@ -29,9 +30,7 @@ export async function environmentOf(
   unit: Pick<NeededUnit, 'sections'>,
   node: BootNode,
 ): Promise<ReadonlyMap<string, string>> {
-  const words = valuesOf(unit.sections, 'Service', 'Environment').flatMap(
-    line => line.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? [],
-  );
+  const words = valuesOf(unit.sections, 'Service', 'Environment').flatMap(line => splitQuotedWords(line));
   const texts = await Promise.all(environmentFilesOf(unit).map(path => node.saved.read(path)));
   return variables([...words.map(word => word.replaceAll(/["']/g, '')), ...texts].join('\n'));
 }

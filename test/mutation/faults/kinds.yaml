@@ -1,5 +1,5 @@
 src/kinds/combinations.ts:
-  test: test/kinds/combinations.test.ts
+  test: test/kinds/all.test.ts
   one-is-enough:
     means: the cluster starts though only one of several things that it needs is there
     code: if (groups.met.length >= needed) return

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { conditionOf, kinds } from '../../../src/kinds/spec.ts';
-import { testContract } from '../contract.ts';
-import { paths } from '../explanations/path.ts';
-import { specOf, testExplanations } from '../support/explain.ts';
-import { createWorld, polling, record } from '../support/world.ts';
+import { conditionOf, kinds } from '../../src/kinds/spec.ts';
+import { testContract } from './contract.ts';
+import { paths } from './explanations/path.ts';
+import { specOf, testExplanations } from './support/explain.ts';
+import { createWorld, polling, record } from './support/world.ts';
 
 const path = '/dev/mapper/data';
 const spec = specOf('path', { path, absent: false, type: undefined });

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { kinds } from '../../../src/kinds/spec.ts';
-import { testContract } from '../contract.ts';
-import { unix } from '../explanations/unix.ts';
-import { specOf, testExplanations } from '../support/explain.ts';
-import type { World } from '../support/world.ts';
+import { kinds } from '../../src/kinds/spec.ts';
+import { testContract } from './contract.ts';
+import { unix } from './explanations/unix.ts';
+import { specOf, testExplanations } from './support/explain.ts';
+import type { World } from './support/world.ts';
 
 const becomes = (connection: Parameters<World['network']['set']>[1]) => (world: World) =>
   world.network.set('/run/db.socket', connection);

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { conditionOf, kinds } from '../../../src/kinds/spec.ts';
-import { testContract } from '../contract.ts';
-import { specOf } from '../support/explain.ts';
-import { createWorld, polling, record, type World } from '../support/world.ts';
+import { conditionOf, kinds } from '../../src/kinds/spec.ts';
+import { testContract } from './contract.ts';
+import { specOf } from './support/explain.ts';
+import { createWorld, polling, record, type World } from './support/world.ts';
 
 const maps = specOf('device', { device: '/dev/mapper/mpath*', count: 2 });
 const matching = (path: string, contains?: string) =>

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { delayAfter, pollingCondition, type Observation } from '../../../src/kinds/condition.ts';
+import type { Observation } from '../../../src/kinds/condition.ts';
+import { delayAfter, pollingCondition } from '../../../src/kinds/polling.ts';
 import { createWorld, leftovers, nothing, polling, record, type World } from '../support/world.ts';
 
 const met: Observation = { status: 'met', reason: 'there' };

@@ -1,0 +1,37 @@
+/** `atLeast: { count: N, of: [CHECKS] }` is met when that many of its parts are met. */
+import * as z from 'zod/mini';
+import { noted } from '../lib/schema.ts';
+import {
+  combineConditions,
+  joinFirstFew,
+  judgeAtLeastMet,
+  partListSchema,
+  type CombinedSettings,
+} from './combinations.ts';
+import type { Kind } from './condition.ts';
+import { mapped, withRules } from './fields.ts';
+
+const badAtLeast = 'must say how many of which, such as `{ count: 2, of: [{ link: eth0 }, { link: eth1 }] }`';
+
+const countOf = z.strictObject(
+  {
+    count: noted(z.int().check(z.gte(1)), { description: 'how many parts', examples: [2] }),
+    of: noted(partListSchema, { description: 'kinds, each with its own fields' }),
+  },
+  { error: issue => (issue.code === 'invalid_type' ? badAtLeast : undefined) },
+);
+
+const possibleCountOf = withRules(countOf, ({ count, of }, refuse) => {
+  if (count > of.length) refuse('count', `more than there are parts in \`of\`: there are ${of.length}`);
+});
+
+export const atLeastKind: Kind<CombinedSettings & { readonly count: number }> = {
+  key: 'atLeast',
+  metWhen: 'at least `count` of the parts in `of` are met',
+  polled: 'as-parts',
+  parts: { path: ['atLeast', 'of'], form: 'list' },
+  schema: mapped(z.strictObject({ atLeast: possibleCountOf }), ({ atLeast: { count, of } }) => ({ count, parts: of })),
+  describe: ({ count, parts }, describePart) => `at least ${count} of (${joinFirstFew(parts.map(describePart), ', ')})`,
+  condition: ({ count, parts }, { clock }, _polling, conditionOf) =>
+    combineConditions(parts.map(conditionOf), seen => judgeAtLeastMet(count, seen), clock),
+};

@@ -1,0 +1,67 @@
+/**
+ * Serves the prerequisites that do not poll. They check only when the system reports a change, as through D-Bus or
+ * inotify.
+ */
+import { ignoreAbort, oneAtATime, type OneAtATime } from '../lib/async.ts';
+import type { Clock } from '../ports.ts';
+import type { Kind, Observation, Observer } from './condition.ts';
+
+export function eventKind<Settings>(kind: Omit<Kind<Settings>, 'polled'>): Kind<Settings> {
+  return { ...kind, polled: false };
+}
+
+/**
+ * The pause before muster repeats an event-driven check whose result may change without an event, as after a read
+ * error.
+ */
+const retryAfter = 2000;
+
+interface Check<Seen> {
+  /** Reads the current state after an event. Resolves with undefined if the listener should get no result this time. */
+  readonly look: () => Promise<Seen | undefined>;
+  readonly report: (seen: Seen) => void;
+  readonly needsRetry?: (seen: Seen) => boolean;
+}
+
+/**
+ * Returns an event handler that runs the check and reports its result, until `signal` aborts. It serves events that
+ * only say "something changed", such as those of inotify.
+ */
+export function checker<Seen>(
+  { look, report, needsRetry }: Check<Seen>,
+  clock: Clock,
+  signal: AbortSignal,
+): OneAtATime {
+  let isRetryDue = false;
+  const retry = async () => {
+    isRetryDue = true;
+    await clock.sleep(retryAfter, signal).catch(ignoreAbort(signal));
+    isRetryDue = false;
+    if (!signal.aborted) check();
+  };
+
+  const check = oneAtATime(async () => {
+    const seen = await look().catch(ignoreAbort(signal));
+    if (seen === undefined || signal.aborted) return;
+    report(seen);
+    if (needsRetry?.(seen) && !isRetryDue) void retry();
+  });
+
+  return check;
+}
+
+/**
+ * Fetches and reports the details after an event that gave only a state, such as "the unit is down". It retries while
+ * the answer is `unknown`, and stops when a newer event arrives.
+ */
+export async function askForReason(
+  { look, report, isCurrent }: { look: () => Promise<Observation>; report: Observer; isCurrent: () => boolean },
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<void> {
+  for (let seen = await look(); isCurrent() && !signal.aborted; seen = await look()) {
+    report(seen);
+    if (seen.status !== 'unknown') return;
+    await clock.sleep(retryAfter, signal).catch(ignoreAbort(signal));
+  }
+}

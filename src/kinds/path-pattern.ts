@@ -1,0 +1,123 @@
+/**
+ * Implements `count:` for `device` and `path` prerequisites. With it, the path is a pattern such as `/dev/mapper/*`,
+ * and at least that many matching paths must pass the check.
+ */
+import * as z from 'zod/mini';
+import { noted } from '../lib/schema.ts';
+import type { Files } from '../ports.ts';
+import { asUnknown, met, unknown, unmet, type Observation } from './condition.ts';
+
+/** muster considers at most this many paths that match a `*` pattern, because each needs its own inotify watch. */
+export const mostMatches = 5000;
+
+export const countField = noted(z.optional(z.int().check(z.gte(1), z.lte(mostMatches))), {
+  description: 'makes the path a pattern, in which `*` stands for any part of a name; at least this many must match',
+});
+
+export const needsPattern = 'needs a pattern: write `*` for the part of the name that differs';
+
+export type Reader = Pick<Files, 'list' | 'type' | 'read'>;
+
+/** Names a path, or a pattern with its count: `60 of /dev/mapper/*`. */
+export function describePattern(path: string, count: number | undefined): string {
+  return count === undefined ? path : `${count} of ${path}`;
+}
+
+/**
+ * The functions with which a `path` or `device` prerequisite checks and watches its path, or all paths that match its
+ * `*` pattern.
+ */
+interface Paths {
+  readonly look: () => Promise<Observation>;
+  /**
+   * Calls `watchOne` for each path whose change could alter the result of the check. A path that ends in a `*`
+   * component stands for all entries of that folder.
+   */
+  readonly watchEach: (watchOne: (path: string, signal: AbortSignal) => void, signal: AbortSignal) => void;
+}
+
+type Observe = (path: string) => Promise<Observation>;
+
+export function pathsOf(pattern: string, count: number | undefined, files: Reader, observe: Observe): Paths {
+  const checkOne = (path: string) => observe(path).catch(asUnknown(`${path} cannot be checked`));
+  if (count === undefined)
+    return { look: () => checkOne(pattern), watchEach: (watchOne, signal) => watchOne(pattern, signal) };
+
+  let follow: ((paths: ReadonlySet<string>) => void) | undefined;
+  const checkAll = async () => {
+    const { listed, matches } = await expand(pattern, files);
+    follow?.(new Set([...listed, ...matches]));
+    return tally(pattern, count, await Promise.all(matches.map(checkOne)));
+  };
+
+  return {
+    look: () => checkAll().catch(asUnknown(`${pattern} cannot be checked`)),
+    watchEach(watchOne, signal) {
+      const watches = new Map<string, AbortController>();
+      follow = paths => {
+        for (const [path, watch] of watches) {
+          if (paths.has(path)) continue;
+          watches.delete(path);
+          watch.abort();
+        }
+
+        for (const path of paths) {
+          if (signal.aborted || watches.has(path)) continue;
+          const watch = new AbortController();
+          watches.set(path, watch);
+          watchOne(path, watch.signal);
+        }
+      };
+
+      signal.addEventListener('abort', () => follow?.(new Set()), { once: true });
+    },
+  };
+}
+
+export async function expand(
+  pattern: string,
+  files: Pick<Files, 'list'>,
+): Promise<{ listed: string[]; matches: string[] }> {
+  const listed: string[] = [];
+  let matches = [''];
+
+  for (const part of pattern.split('/').slice(1)) {
+    const below = matches.map(async folder => {
+      if (!part.includes('*')) return [`${folder}/${part}`];
+      listed.push(`${folder}/*`);
+      const names = (await files.list(folder || '/')) ?? [];
+      return names.filter(name => fits(part, name)).map(name => `${folder}/${name}`);
+    });
+    matches = (await Promise.all(below)).flat().sort().slice(0, mostMatches);
+  }
+
+  return { listed, matches };
+}
+
+/**
+ * True if the file name matches the pattern. As in a shell, `*` does not match a leading dot. That keeps out the
+ * temporary dot names under which udev first creates its links.
+ */
+function fits(pattern: string, name: string): boolean {
+  const [first = '', ...middle] = pattern.split('*');
+  const last = middle.pop() ?? '';
+  if (!name.startsWith(first) || (first === '' && name.startsWith('.'))) return false;
+
+  let rest = name.slice(first.length);
+  for (const piece of middle) {
+    if (!rest.includes(piece)) return false;
+    rest = rest.slice(rest.indexOf(piece) + piece.length);
+  }
+
+  return rest.endsWith(last);
+}
+
+function tally(pattern: string, count: number, seen: readonly Observation[]): Observation {
+  const { met: found = [], unknown: unchecked = [], unmet: wrong = [] } = Object.groupBy(seen, ({ status }) => status);
+  const share = `${pattern}: ${found.length} found, ${count} needed`;
+  if (found.length >= count) return met(share);
+  const other = unchecked[0] ?? wrong[0];
+  const reason = other ? `${share}; ${other.reason}` : share;
+  const mayBeMet = found.length + unchecked.length >= count;
+  return mayBeMet ? unknown(reason, other?.hint) : unmet(reason, other?.hint);
+}

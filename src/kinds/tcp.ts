@@ -1,0 +1,45 @@
+/** `tcp: HOST:PORT` is met when a TCP connection opens. muster polls it. */
+import * as z from 'zod/mini';
+import { canonicalAddress } from '../lib/ip-address.ts';
+import { met } from './condition.ts';
+import { hostAndPortPattern, textField, tryTimeoutField } from './fields.ts';
+import { defaultConnectTimeoutMs, hostAndPort, noAnswer, readHostAndPort, unanswered } from './network.ts';
+import { polledKind } from './polling.ts';
+
+const tcpTarget = textField({
+  error: 'must be a host and a port, such as `nas.example.com:2049` or `"[fd00::1]:3260"`',
+  read: readHostAndPort,
+  explain(text, shown) {
+    if (/^[a-z]+:\/\//i.test(text))
+      return `\`${shown}\` is a URL: write the host and the port alone, such as \`nas.example.com:2049\``;
+    if (canonicalAddress(text)?.includes(':'))
+      return `\`${shown}\`: write an IPv6 address in brackets and then the port, all in quotes, such as \`"[fd00::1]:3260"\``;
+    if (/^[^:\s]+\s+\d+$/.test(text))
+      return `\`${shown}\`: a colon stands between host and port: \`${shown.replace(/\s+/, ':')}\``;
+    if (/^[^:\s]+:[a-z]/i.test(text))
+      return `\`${shown}\`: the port must be a number, such as \`${shown.replace(/:.*/, '')}:2049\``;
+    if (/^[^:\s]+$/.test(text)) return `\`${shown}\` has no port: write it after a colon, such as \`${shown}:3260\``;
+    return `\`${shown}\` is not a host and a port (1 to 65535): write them such as \`nas.example.com:2049\` or \`[fd00::1]:3260\``;
+  },
+  pattern: hostAndPortPattern,
+  examples: ['nas.example.com:2049', '10.9.0.1:3260', '[fd00::1]:3260'],
+});
+
+export const tcpKind = polledKind({
+  key: 'tcp',
+  metWhen: 'a TCP connection to the host and port opens',
+  schema: z.strictObject({ tcp: tcpTarget, tryTimeout: tryTimeoutField(defaultConnectTimeoutMs) }),
+  describe: ({ tcp }) => `tcp ${hostAndPort(tcp)}`,
+  rehearsed: ({ tcp, tryTimeout = defaultConnectTimeoutMs }) => [
+    `${hostAndPort(tcp)} is open`,
+    unanswered(hostAndPort(tcp), noAnswer, tcp.host),
+    tryTimeout,
+  ],
+  poll: ({ tcp, tryTimeout = defaultConnectTimeoutMs }, { network }) => ({
+    tryTimeout,
+    async look(signal) {
+      const connection = await network.connect(tcp, tryTimeout, signal);
+      return connection.open ? met(`${hostAndPort(tcp)} is open`) : unanswered(hostAndPort(tcp), connection, tcp.host);
+    },
+  }),
+});
