@@ -27,68 +27,72 @@ export interface Forecast {
 }
 
 /** A check gets this much beyond its patience, so that it can say itself which of its questions hangs. */
-const grace: Milliseconds = 3000;
+const graceMs: Milliseconds = 3000;
 
-const deciding = checks.filter(row => 'decides' in row || 'predicts' in row);
+const decidingChecks = checks.filter(row => 'decides' in row || 'predicts' in row);
 
 /** An error or a timeout leaves its checks unfinished, so this rejects only on abort. */
-export async function forecast(question: ForecastQuestion, wanted: 'verdict' | 'everything'): Promise<Forecast> {
-  const { config, ports, signal } = question;
-  using asking = scope(signal);
+export async function forecast(request: ForecastQuestion, wanted: 'verdict' | 'everything'): Promise<Forecast> {
+  const { config, ports, signal } = request;
+  using pending = scope(signal);
   try {
-    const node = await inTime(bootNodeOf({ ...question, signal: asking.signal }), patienceOf(question), question);
+    const node = await awaitWithTimeout(
+      bootNodeOf({ ...request, signal: pending.signal }),
+      patienceOf(request),
+      request,
+    );
     const advising = checks.filter(row => wanted === 'everything' && 'advises' in row);
-    const [decided, advised] = await Promise.all([decide(node), run(advising, node)]);
+    const [decided, advised] = await Promise.all([runDecidingChecks(node), runRows(advising, node)]);
     signal.throwIfAborted();
-    return await conclude(decided, advised, question);
+    return await buildForecast(decided, advised, request);
   } catch (error) {
     signal.throwIfAborted();
-    const { nextBoot } = await conclude(allUnfinished(deciding, error), [], question);
+    const { nextBoot } = await buildForecast(markAllUnfinished(decidingChecks, error), [], request);
     const findings =
       wanted === 'verdict' ? [] : await findingsByHand(look(config, ports, { signal }), { ...ports, signal });
     return { nextBoot, findings };
   }
 }
 
-async function decide(node: BootNode): Promise<Checked[]> {
-  const { live = [], light = [], dear = [] } = Object.groupBy(deciding, ({ cost }) => cost);
-  return (await Promise.all([run(live, node), runUnlessKnown([...light, ...dear], node)])).flat();
+async function runDecidingChecks(node: BootNode): Promise<Checked[]> {
+  const { live = [], light = [], dear = [] } = Object.groupBy(decidingChecks, ({ cost }) => cost);
+  return (await Promise.all([runRows(live, node), runUnlessCached([...light, ...dear], node)])).flat();
 }
 
-async function runUnlessKnown(rows: readonly Row[], node: BootNode): Promise<Checked[]> {
+async function runUnlessCached(rows: readonly Row[], node: BootNode): Promise<Checked[]> {
   try {
-    return await runWithMemo(await inTime(openMemo(node), node.patience, node), rows, node, run);
+    return await runWithMemo(await awaitWithTimeout(openMemo(node), node.patience, node), rows, node, runRows);
   } catch (error) {
-    return allUnfinished(rows, error);
+    return markAllUnfinished(rows, error);
   }
 }
 
-function allUnfinished(rows: readonly Row[], error: unknown): Checked[] {
+function markAllUnfinished(rows: readonly Row[], error: unknown): Checked[] {
   logError(error);
   const { results } = unfinished(`not checked: the next boot (${messageOf(error)})`);
   return rows.map(({ subject }) => ({ subject, results }));
 }
 
-function run(rows: readonly Row[], node: BootNode): Promise<Checked[]> {
-  const answerOf = async (row: Row) =>
+function runRows(rows: readonly Row[], node: BootNode): Promise<Checked[]> {
+  const runRow = async (row: Row) =>
     'predicts' in row
       ? resultsOf(await row.predicts(node), row)
       : ask(row, node, { ...node.ports, signal: node.signal });
-  return Promise.all(rows.map(row => settle(row, inTime(answerOf(row), node.patience, node), node)));
+  return Promise.all(rows.map(row => settle(row, awaitWithTimeout(runRow(row), node.patience, node), node)));
 }
 
-async function inTime<Answer>(
-  asking: Promise<Answer>,
-  patience: Milliseconds,
+async function awaitWithTimeout<Answer>(
+  pending: Promise<Answer>,
+  timeoutMs: Milliseconds,
   { ports, signal }: BootQuestion,
 ): Promise<Answer> {
-  const limit = patience + grace;
-  const answer = await within(asking, limit, ports.clock, signal);
+  const limit = timeoutMs + graceMs;
+  const answer = await within(pending, limit, ports.clock, signal);
   if (answer === timedOut) throw new Error(`no answer within ${formatDuration(limit)}`);
   return answer;
 }
 
-function doubtsOfFailures(decided: readonly Checked[]): Doubt[] {
+function failuresToDoubts(decided: readonly Checked[]): Doubt[] {
   const interrupted = describeFailures(decided.filter(isUnfinished));
   const lasting = describeFailures(decided.filter(({ cannotKnow }) => cannotKnow));
   return [
@@ -97,7 +101,7 @@ function doubtsOfFailures(decided: readonly Checked[]): Doubt[] {
   ];
 }
 
-async function conclude(
+async function buildForecast(
   decided: readonly Checked[],
   advised: readonly Checked[],
   { config, ports, isOtherFile }: ForecastQuestion,
@@ -105,7 +109,7 @@ async function conclude(
   const all = [...(isOtherFile ? decided : await withStandingAlarms(decided, ports.files)), ...advised];
   const results = checks.flatMap(row => all.find(({ subject }) => subject === row.subject)?.results ?? []);
   const implicit = config.prerequisites.filter(prerequisite => prerequisite.implicit).map(({ name }) => name);
-  const nextBoot = verdictOf([...results, ...doubtsOfFailures(decided)], implicit);
+  const nextBoot = verdictOf([...results, ...failuresToDoubts(decided)], implicit);
 
   // A masked unit is both an error of the file and a reason against the boot. The list has it once.
   const advisedCodes = new Set(advised.flatMap(check => check.results.filter(isFinding).map(({ code }) => code)));

@@ -55,17 +55,17 @@ export async function standingObstacles(
 
 function isLeftOpen(earlier: Result, check: Checked): boolean {
   if (isUnfinished(check)) return true;
-  const openParts = check.results.filter(result => 'interruption' in result).map(partOf);
-  return openParts.includes(undefined) || openParts.includes(partOf(earlier));
+  const openParts = check.results.filter(result => 'interruption' in result).map(getPartName);
+  return openParts.includes(undefined) || openParts.includes(getPartName(earlier));
 }
 
 function replaces(result: Result, earlier: Result): boolean {
   if (!isFinding(result) || !isFinding(earlier)) return 'startedBy' in result && 'startedBy' in earlier;
-  if (partOf(result) === undefined) return result.message === earlier.message;
-  return partOf(result) === partOf(earlier) && result.code === earlier.code;
+  if (getPartName(result) === undefined) return result.message === earlier.message;
+  return getPartName(result) === getPartName(earlier) && result.code === earlier.code;
 }
 
-function partOf(result: Result): string | undefined {
+function getPartName(result: Result): string | undefined {
   if ('part' in result) return result.part;
   return 'prerequisite' in result ? result.prerequisite : undefined;
 }

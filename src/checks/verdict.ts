@@ -5,17 +5,17 @@ import { isFinding, isReason, withoutEffect, type Doubt, type Effect, type Judge
 
 type Verdict = Pick<NextBoot, 'outcome' | 'summary'>;
 
-/** `implicit` names the prerequisites that the daemons need even without muster. */
-export function verdictOf(all: readonly Result[], implicit: readonly string[] = []): NextBoot {
+/** `implicitPrerequisites` names the prerequisites that the daemons need even without muster. */
+export function verdictOf(all: readonly Result[], implicitPrerequisites: readonly string[] = []): NextBoot {
   const results = withoutConsequences(all);
   const reasons = results.filter(isFinding).filter(isReason);
-  const doubts = results.flatMap(doubtIn);
+  const doubts = results.flatMap(extractDoubts);
   const hasMuster = !results.some(result => 'startedBy' in result);
   const effects = reasons.flatMap(({ nextBoot }) => nextBoot ?? []);
   const unfinished = doubts.filter(({ interruption }) => interruption === 'unfinished');
   const limits = new Set(results.flatMap(result => ('limit' in result ? result.limit : [])));
   return {
-    ...(failureOf(effects, hasMuster) ?? startOf(doubts, hasMuster, implicit)),
+    ...(findFailureVerdict(effects, hasMuster) ?? deriveStartVerdict(doubts, hasMuster, implicitPrerequisites)),
     reasons: reasons.map(withoutEffect),
     unknown: describeDoubts(doubts),
     ...(unfinished.length > 0 && { unfinished: describeDoubts(unfinished) }),
@@ -36,20 +36,18 @@ export function cannotTell(doubt: string): NextBoot {
  * be wrong for a resource, so only the circle counts.
  */
 export function withoutConsequences(results: readonly Result[]): Result[] {
-  const isCircle = (result: Result): result is Judged =>
+  const isCycle = (result: Result): result is Judged =>
     isFinding(result) && ['circular', 'deadlock'].includes(result.code);
-  const inCircles = new Set(results.filter(isCircle).map(({ prerequisite }) => prerequisite));
-  return results.filter(
-    result => isCircle(result) || !('prerequisite' in result && inCircles.has(result.prerequisite)),
-  );
+  const inCycles = new Set(results.filter(isCycle).map(({ prerequisite }) => prerequisite));
+  return results.filter(result => isCycle(result) || !('prerequisite' in result && inCycles.has(result.prerequisite)));
 }
 
-function doubtIn(result: Result): Doubt[] {
+function extractDoubts(result: Result): Doubt[] {
   if ('doubt' in result) return [result];
   return isFinding(result) && result.nextBoot?.is === 'unknown' ? [{ doubt: result.message }] : [];
 }
 
-function failureOf(effects: readonly Effect[], hasMuster: boolean): Verdict | undefined {
+function findFailureVerdict(effects: readonly Effect[], hasMuster: boolean): Verdict | undefined {
   const harm = effects.find(effect => effect.is === 'harms-peers');
   if (harm) return { outcome: 'stays-down', summary: harm.summary };
 
@@ -72,11 +70,17 @@ function failureOf(effects: readonly Effect[], hasMuster: boolean): Verdict | un
   return summary === undefined ? undefined : { outcome: 'stays-down', summary };
 }
 
-function startOf(doubts: readonly Doubt[], hasMuster: boolean, implicit: readonly string[]): Verdict {
+function deriveStartVerdict(
+  doubts: readonly Doubt[],
+  hasMuster: boolean,
+  implicitPrerequisites: readonly string[],
+): Verdict {
   const names = doubts.flatMap(({ prerequisite }) => prerequisite ?? []);
   const { summary = 'this node may start, but muster cannot tell' } = doubts.find(doubt => doubt.summary) ?? {};
   if (names.length < doubts.length) return { outcome: 'unknown', summary };
-  const isOpen = doubts.some(({ prerequisite = '', interruption }) => interruption ?? implicit.includes(prerequisite));
+  const isOpen = doubts.some(
+    ({ prerequisite = '', interruption }) => interruption ?? implicitPrerequisites.includes(prerequisite),
+  );
   if (!hasMuster && !isOpen) return { outcome: 'starts', summary: 'systemd starts the cluster without muster' };
   if (names.length === 0) return { outcome: 'starts', summary: 'this node starts' };
 

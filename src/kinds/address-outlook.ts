@@ -7,8 +7,8 @@ import { lost, notKnown, unlessLost, type Lost, type Outlook, type RunningNode }
 import type { SavedSettings } from '../outlook/network/saved-settings.ts';
 import { familyOf, type Link } from './ip.ts';
 
-export async function addressOutlook(written: string, node: RunningNode): Promise<Outlook> {
-  const [address = ''] = written.split('%');
+export async function addressOutlook(scopedAddress: string, node: RunningNode): Promise<Outlook> {
+  const [address = ''] = scopedAddress.split('%');
   const links = await linksNow(node);
   const link = links.find(({ addresses }) => addresses.some(({ local }) => local === address));
   if (link)
@@ -21,7 +21,7 @@ export async function addressOutlook(written: string, node: RunningNode): Promis
     return unlessLost(notKnown(`${address} is in the settings of ${name}, but not on that interface now`), 'harmless');
   }
 
-  return (await contradiction(address, node)) ?? notKnown(`${address} is on no interface`);
+  return (await findRingAddressConflict(address, node)) ?? notKnown(`${address} is on no interface`);
 }
 
 function isSaved(
@@ -43,7 +43,7 @@ function isSaved(
  * Reports an `address:` prerequisite that names a ring address which corosync.conf does not give to this node. That
  * happens after the node was moved, restored or cloned.
  */
-async function contradiction(address: string, node: RunningNode): Promise<Lost | undefined> {
+async function findRingAddressConflict(address: string, node: RunningNode): Promise<Lost | undefined> {
   const { files } = node.ports;
   const [conf = '', hosts = '', hostname = ''] = await Promise.all([
     readCorosyncConf(files),

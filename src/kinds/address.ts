@@ -11,12 +11,12 @@ import { isUsable, localLinks, type Link } from './ip.ts';
  * Returns the canonical form of an address without a prefix length. An IPv6 address may name its interface:
  * `fe80::1%eth1`.
  */
-const readBare = (text: string) => canonicalAddress(text) ?? scopedIPv6(text);
+const parseBareAddress = (text: string) => canonicalAddress(text) ?? scopedIPv6(text);
 
 /** Reads an address, and refuses a network. It accepts a prefix length, as `ip address` prints one, but ignores it. */
-function readAddress(text: string): string | undefined {
+function parseAddress(text: string): string | undefined {
   const [, bare = text, length] = /^(.+)\/(\d{1,3})$/.exec(text) ?? [];
-  const address = readBare(bare);
+  const address = parseBareAddress(bare);
   if (address === undefined || length === undefined) return address;
 
   const hostBits = (address.includes(':') ? 128 : 32) - Number(length);
@@ -33,9 +33,9 @@ function isNetwork(address: string, hostBits: number): boolean {
 
 const localAddress = textField({
   error: 'must be an IP address, such as `10.77.0.11` or `fd00::11`',
-  read: readAddress,
+  read: parseAddress,
   explain(text, shown) {
-    if (readBare(text.split('/')[0] ?? '') !== undefined)
+    if (parseBareAddress(text.split('/')[0] ?? '') !== undefined)
       return `\`${shown}\` is a network or has a wrong prefix length: write the address of this node (for a network there is \`route\`)`;
     return `\`${shown}\` is not an IP address: write one such as \`10.77.0.11\` or \`fd00::11\` (for names there is \`tcp\`)`;
   },
@@ -54,13 +54,13 @@ export const addressKind = eventKind({
 
 function judgeAddress(written: string, links: readonly Link[]): Observation {
   const [wanted = '', zone] = written.split('%');
-  const places = links
+  const assignments = links
     .filter(({ names }) => zone === undefined || names.includes(zone))
     .flatMap(link => link.addresses.filter(({ local }) => local === wanted).map(address => ({ ...link, address })));
-  const place = places.find(({ up, address }) => up && isUsable(address)) ?? places[0];
-  if (!place) return missingAddress(wanted, zone, links);
+  const assignment = assignments.find(({ up, address }) => up && isUsable(address)) ?? assignments[0];
+  if (!assignment) return explainMissingAddress(wanted, zone, links);
 
-  const { name, up, address } = place;
+  const { name, up, address } = assignment;
   const on = `${wanted} is on ${name}`;
   if (address.dadfailed) {
     const hint = `remove it from the other machine, then: ip link set ${shellQuote(name)} down && ip link set ${shellQuote(name)} up`;
@@ -74,7 +74,7 @@ function judgeAddress(written: string, links: readonly Link[]): Observation {
   return unmet(`${on}, but the kernel still checks it for duplicates`, hint);
 }
 
-function missingAddress(wanted: string, zone: string | undefined, links: readonly Link[]): Observation {
+function explainMissingAddress(wanted: string, zone: string | undefined, links: readonly Link[]): Observation {
   if (zone !== undefined) return unmet(`${wanted} is not on ${zone}`, 'see all addresses: ip -brief address');
 
   // The message for a missing address lists the existing ones, except loopback and link-local addresses.

@@ -13,7 +13,7 @@ import { mapped, withRules } from './fields.ts';
 
 const badAtLeast = 'must say how many of which, such as `{ count: 2, of: [{ link: eth0 }, { link: eth1 }] }`';
 
-const countOf = z.strictObject(
+const fields = z.strictObject(
   {
     count: noted(z.int().check(z.gte(1)), { description: 'how many parts', examples: [2] }),
     of: noted(partListSchema, { description: 'kinds, each with its own fields' }),
@@ -21,7 +21,7 @@ const countOf = z.strictObject(
   { error: issue => (issue.code === 'invalid_type' ? badAtLeast : undefined) },
 );
 
-const possibleCountOf = withRules(countOf, ({ count, of }, refuse) => {
+const validatedFields = withRules(fields, ({ count, of }, refuse) => {
   if (count > of.length) refuse('count', `more than there are parts in \`of\`: there are ${of.length}`);
 });
 
@@ -30,8 +30,8 @@ export const atLeastKind: Kind<CombinedSettings & { readonly count: number }> = 
   metWhen: 'at least `count` of the parts in `of` are met',
   polled: 'as-parts',
   parts: { path: ['atLeast', 'of'], form: 'list' },
-  schema: mapped(z.strictObject({ atLeast: possibleCountOf }), ({ atLeast: { count, of } }) => ({ count, parts: of })),
+  schema: mapped(z.strictObject({ atLeast: validatedFields }), ({ atLeast: { count, of } }) => ({ count, parts: of })),
   describe: ({ count, parts }, describePart) => `at least ${count} of (${joinFirstFew(parts.map(describePart), ', ')})`,
-  condition: ({ count, parts }, { clock }, _polling, conditionOf) =>
-    combineConditions(parts.map(conditionOf), seen => judgeAtLeastMet(count, seen), clock),
+  condition: ({ count, parts }, { clock }, _polling, createPart) =>
+    combineConditions(parts.map(createPart), observations => judgeAtLeastMet(count, observations), clock),
 };

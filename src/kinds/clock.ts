@@ -41,15 +41,15 @@ export const clockKind = polledKind({
     return `clock ${clock}${byDaemon}${within}`;
   },
   rehearsed: ({ daemon }) => ['the clock is synchronised', daemon ? chronyUnsynchronised : unsynchronised],
-  poll: (settings, ports) => ({ look: signal => look(settings, ports, signal), tryTimeout }),
+  poll: (settings, ports) => ({ look: signal => checkClock(settings, ports, signal), tryTimeout }),
 });
 
 const tryTimeout = 10_000;
 // timedatectl says whether the kernel regards the clock as synchronised, which means an error below 16 s (adjtimex(2)).
 // It can wrongly say "no" if the time daemon does not inform the kernel. That happens with `ntpd -x`, and on systemd
 // 239 with chrony without `rtcsync`.
-const askKernel = ['timedatectl', 'show', '--property=NTPSynchronized', '--value'] as const;
-const askChrony = ['chronyc', '-c', '-n', 'tracking'] as const;
+const kernelQuery = ['timedatectl', 'show', '--property=NTPSynchronized', '--value'] as const;
+const chronyQuery = ['chronyc', '-c', '-n', 'tracking'] as const;
 
 const unsynchronised = unmet(
   'the clock is not synchronised',
@@ -60,8 +60,12 @@ const chronyUnsynchronised = unmet(
   'see which servers it reaches: chronyc -n sources',
 );
 
-async function look({ daemon, maxOffset }: Settings, { commands }: Ports, signal: AbortSignal): Promise<Observation> {
-  const argv = daemon ? askChrony : askKernel;
+async function checkClock(
+  { daemon, maxOffset }: Settings,
+  { commands }: Ports,
+  signal: AbortSignal,
+): Promise<Observation> {
+  const argv = daemon ? chronyQuery : kernelQuery;
   const result = await commands.run(argv, { timeout: tryTimeout, signal, outside: true });
   if (result.spawnError === 'ENOENT')
     return broken(`${argv[0]} is not installed`, installHints[daemon ?? 'timedatectl']);
@@ -81,7 +85,7 @@ function judgeKernel({ exitCode, stdout, stderr }: CommandResult): Observation {
  * chronyc shows this reference ID (127.127.1.1) when chrony follows only its own clock, by `local` in chrony.conf.
  * chrony then calls itself synchronised, but muster does not accept that.
  */
-const ownClock = '7F7F0101';
+const localReferenceId = '7F7F0101';
 
 /**
  * Evaluates the output of `tracking` in chronyc(1). Its fifth field is the offset in seconds, the last the leap status.
@@ -96,7 +100,7 @@ function judgeChrony({ exitCode, stdout, stderr }: CommandResult, maxOffset: Mil
   }
 
   if (leap === 'Not synchronised') return chronyUnsynchronised;
-  if (fields[0] === ownClock) {
+  if (fields[0] === localReferenceId) {
     return unmet(
       'chrony follows only its own clock (`local`)',
       'no server has answered yet; see: chronyc -n sources; a node that is the time server must not wait for this',

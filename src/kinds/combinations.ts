@@ -34,10 +34,14 @@ export function defineListKind(
     metWhen,
     polled: 'as-parts',
     parts: { path: [key], form: 'list' },
-    schema: mapped(z.strictObject({ [key]: partListSchema }), given => ({ parts: given[key] ?? [] })),
+    schema: mapped(z.strictObject({ [key]: partListSchema }), fields => ({ parts: fields[key] ?? [] })),
     describe: ({ parts }, describePart) => `${key} (${joinFirstFew(parts.map(describePart), ', ')})`,
-    condition: ({ parts }, { clock }, _polling, conditionOf) =>
-      combineConditions(parts.map(conditionOf), seen => judgeAtLeastMet(needed(parts.length), seen), clock),
+    condition: ({ parts }, { clock }, _polling, createPart) =>
+      combineConditions(
+        parts.map(createPart),
+        observations => judgeAtLeastMet(needed(parts.length), observations),
+        clock,
+      ),
   };
 }
 
@@ -45,26 +49,35 @@ export function defineListKind(
  * A function that turns the latest results of the inner checks, in their listed order, into the result of the whole
  * prerequisite. It has no side effects.
  */
-type Combine = (seen: readonly Observation[]) => Observation;
+type Combine = (observations: readonly Observation[]) => Observation;
 
 export const notCheckedYetObservation = unknown('not checked yet');
 
-export function judgeAtLeastMet(needed: number, seen: readonly Observation[]): Observation {
-  const groups = { met: [], unmet: [], broken: [], unknown: [], ...Object.groupBy(seen, ({ status }) => status) };
-  const neededNote = needed > 1 && needed < seen.length ? `, ${needed} needed` : '';
-  const count = `${groups.met.length} of ${seen.length} met${neededNote}`;
-  if (groups.met.length >= needed) return met(`${count}: ${joinFirstFew(groups.met.map(reasonOf))}`);
+export function judgeAtLeastMet(needed: number, observations: readonly Observation[]): Observation {
+  const groups = {
+    met: [],
+    unmet: [],
+    broken: [],
+    unknown: [],
+    ...Object.groupBy(observations, ({ status }) => status),
+  };
+  const neededNote = needed > 1 && needed < observations.length ? `, ${needed} needed` : '';
+  const count = `${groups.met.length} of ${observations.length} met${neededNote}`;
+  if (groups.met.length >= needed) return met(`${count}: ${joinFirstFew(groups.met.map(formatReason))}`);
 
   // Too few inner checks are met. The prerequisite is `unknown` only if those that could not be checked might make up
   // the difference.
   const pendingStatus = groups.met.length + groups.unknown.length >= needed ? 'unknown' : 'unmet';
-  const status = seen.length - groups.broken.length < needed ? 'broken' : pendingStatus;
-  const decisive = [...groups[status], ...seen.filter(each => each.status !== 'met' && each.status !== status)];
-  const hint = decisive.find(each => each.hint !== undefined)?.hint;
-  return { status, reason: `${count}: ${joinFirstFew(decisive.map(reasonOf))}`, ...withHint(hint) };
+  const status = observations.length - groups.broken.length < needed ? 'broken' : pendingStatus;
+  const decisive = [
+    ...groups[status],
+    ...observations.filter(observation => observation.status !== 'met' && observation.status !== status),
+  ];
+  const hint = decisive.find(observation => observation.hint !== undefined)?.hint;
+  return { status, reason: `${count}: ${joinFirstFew(decisive.map(formatReason))}`, ...withHint(hint) };
 }
 
-function reasonOf({ reason }: Observation): string {
+function formatReason({ reason }: Observation): string {
   return reason.includes('; ') ? `(${reason})` : reason;
 }
 
@@ -84,19 +97,20 @@ export function combineConditions(parts: readonly Condition[], combine: Combine,
   return {
     look: signal => checkAll(parts, combine, signal),
     watch(report, signal) {
-      const seen = parts.map(() => notCheckedYetObservation);
+      const observations = parts.map(() => notCheckedYetObservation);
       // Holds the time at which each polled inner check last ran. A check that follows events keeps Infinity, because
       // its last result never becomes stale.
       const times = parts.map(() => Infinity);
 
-      parts.forEach((each, index) =>
-        each.watch((observation, checkedAt = clock.now()) => {
-          seen[index] = observation;
-          if (each.freshFor !== undefined) times[index] = checkedAt;
+      parts.forEach((part, index) =>
+        part.watch((observation, checkedAt = clock.now()) => {
+          observations[index] = observation;
+          if (part.freshFor !== undefined) times[index] = checkedAt;
 
-          const overall = combine(seen);
-          const mayChangeAtOnce = overall.status === 'unknown' && seen.includes(notCheckedYetObservation);
-          if (!mayChangeAtOnce) report(overall, Math.min(clock.now(), oldestNeeded(seen, times, combine)));
+          const overall = combine(observations);
+          const mayChangeAtOnce = overall.status === 'unknown' && observations.includes(notCheckedYetObservation);
+          if (!mayChangeAtOnce)
+            report(overall, Math.min(clock.now(), findOldestNeededTime(observations, times, combine)));
         }, signal),
       );
     },
@@ -111,12 +125,12 @@ export function combineConditions(parts: readonly Condition[], combine: Combine,
 async function checkAll(parts: readonly Condition[], combine: Combine, signal: AbortSignal): Promise<Observation> {
   const enough = new AbortController();
   const checking = AbortSignal.any([signal, enough.signal]);
-  const seen = parts.map(() => notCheckedYetObservation);
+  const observations = parts.map(() => notCheckedYetObservation);
 
-  const checks = parts.map(async (each, index) => {
+  const checks = parts.map(async (part, index) => {
     try {
-      seen[index] = await each.look(checking);
-      if (combine(seen).status === 'met') enough.abort();
+      observations[index] = await part.look(checking);
+      if (combine(observations).status === 'met') enough.abort();
     } catch (error) {
       if (signal.aborted || !enough.signal.aborted) throw error;
     }
@@ -124,15 +138,19 @@ async function checkAll(parts: readonly Condition[], combine: Combine, signal: A
 
   await Promise.all(checks).finally(() => enough.abort());
   signal.throwIfAborted();
-  return combine(seen);
+  return combine(observations);
 }
 
 /**
  * Returns the time of the oldest inner result that an `all`, `any` or similar prerequisite needs in order to be met.
  * muster uses it to decide whether the combined result is too old to act on.
  */
-function oldestNeeded(seen: readonly Observation[], times: readonly Milliseconds[], combine: Combine): Milliseconds {
+function findOldestNeededTime(
+  observations: readonly Observation[],
+  times: readonly Milliseconds[],
+  combine: Combine,
+): Milliseconds {
   const since = (time: Milliseconds) =>
-    seen.map((each, index) => ((times[index] ?? 0) < time ? notCheckedYetObservation : each));
+    observations.map((observation, index) => ((times[index] ?? 0) < time ? notCheckedYetObservation : observation));
   return [...new Set(times)].sort((a, b) => b - a).find(time => combine(since(time)).status === 'met') ?? Infinity;
 }

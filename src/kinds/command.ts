@@ -26,7 +26,7 @@ const argument = z
 const noProgram = 'must name a program first, such as `["systemctl", "is-system-running"]`';
 const argv = noted(
   z
-    .array(argument, { error: ({ input }) => badCommand(input) })
+    .array(argument, { error: ({ input }) => explainInvalidCommand(input) })
     .check(z.refine(([name = '']) => name !== '', noProgram)),
   { examples: [['chronyc', 'waitsync', '1', '0.5']] },
 );
@@ -49,9 +49,12 @@ export const commandKind = polledKind({
   key: 'command',
   metWhen: 'the command exits with 0, or with `exit:`, and its output matches `contains:`',
   schema,
-  describe: ({ command }) => `command ${shownCommand(command)}`,
-  conceal: settings => concealed(settings, { command: programOnly(settings.command) }),
-  poll: (settings, ports) => ({ look: signal => look(settings, ports, signal), tryTimeout: settings.tryTimeout }),
+  describe: ({ command }) => `command ${formatCommand(command)}`,
+  conceal: settings => concealed(settings, { command: concealArguments(settings.command) }),
+  poll: (settings, ports) => ({
+    look: signal => checkCommand(settings, ports, signal),
+    tryTimeout: settings.tryTimeout,
+  }),
 });
 
 /**
@@ -59,39 +62,39 @@ export const commandKind = polledKind({
  * YAML joins program and arguments into one string. So the program name is cut at the first character that is unusual
  * in a path.
  */
-function programOnly([first, ...rest]: readonly [string, ...string[]]): readonly [string, ...string[]] {
+function concealArguments([first, ...rest]: readonly [string, ...string[]]): readonly [string, ...string[]] {
   const program = first.replace(/[^\p{L}\p{N}_./+*[-].*/su, placeholder);
   return rest.length === 0 ? [program] : [program, placeholder];
 }
 
 /** People paste the command of a message, so only a whole script is cut. */
-const longestShown = 200;
+const maxShownLength = 200;
 
 /** Returns the command without its secrets, and quoted so that a shell would pass the same arguments. */
-function shownCommand(command: readonly string[]): string {
+function formatCommand(command: readonly string[]): string {
   const shown = redactWords(command).map((word, index) => {
     // What stands for a secret needs no quotes, and neither do the signs of a usual option such as `--to=a,b`.
-    const own = word.replaceAll(word === command[index] ? placeholder : '***', 'x');
-    const bare = index === 0 ? own : own.replaceAll(/[=,+%]/g, 'x');
+    const withoutMasks = word.replaceAll(word === command[index] ? placeholder : '***', 'x');
+    const bare = index === 0 ? withoutMasks : withoutMasks.replaceAll(/[=,+%]/g, 'x');
     return shellQuote(bare) === bare ? word : shellQuote(word);
   });
-  return shorten(shown.join(' '), longestShown);
+  return shorten(shown.join(' '), maxShownLength);
 }
 
-function badCommand(input: unknown): string {
+function explainInvalidCommand(input: unknown): string {
   const isLine = typeof input === 'string' && input.length <= 200;
   const example = isLine ? wordsOfLine(redactFileText(input)) : ['chronyc', 'waitsync', '1'];
   return `must be a list of the program and its arguments (there is no shell), such as \`${JSON.stringify(example)}\``;
 }
 
-async function look(settings: Settings, { commands }: Ports, signal: AbortSignal): Promise<Observation> {
+async function checkCommand(settings: Settings, { commands }: Ports, signal: AbortSignal): Promise<Observation> {
   const { command, tryTimeout, exit, contains } = settings;
   const real = realOf(settings);
   // The administrator's command runs outside the systemd sandbox of muster's own service. Inside it, a command that
   // passes in a shell could fail at boot.
   const result = await commands.run(real.command, { timeout: tryTimeout, signal, outside: true });
-  const name = shownCommand(command);
-  if (result.spawnError !== undefined) return notStarted(command[0], result.spawnError);
+  const name = formatCommand(command);
+  if (result.spawnError !== undefined) return explainSpawnError(command[0], result.spawnError);
   if (result.timedOut) {
     return unmet(
       `${name} did not finish within ${formatDuration(tryTimeout)} and was killed`,
@@ -99,7 +102,7 @@ async function look(settings: Settings, { commands }: Ports, signal: AbortSignal
     );
   }
 
-  const output = shorten(lastLineOf(result.stderr, settings) || lastLineOf(result.stdout, settings), 120);
+  const output = shorten(redactLastLine(result.stderr, settings) || redactLastLine(result.stdout, settings), 120);
   const suffix = output ? `: ${output}` : '';
   if (result.exitCode === undefined) return unmet(`${name} was killed by ${result.signal ?? 'a signal'}${suffix}`);
   if (!exit.includes(result.exitCode)) return unmet(`${name} exited with ${result.exitCode}${suffix}`);
@@ -112,7 +115,7 @@ async function look(settings: Settings, { commands }: Ports, signal: AbortSignal
  * Returns the last line that the command printed, for use in a message. It removes passwords, and any argument of the
  * command that muster hides.
  */
-function lastLineOf(output: string, settings: Settings): string {
+function redactLastLine(output: string, settings: Settings): string {
   const real = realOf(settings);
   const line = redactOutput(output.trimEnd().split('\n').at(-1)?.trim() ?? '', real.command);
   if (real === settings) return line;
@@ -125,7 +128,7 @@ function lastLineOf(output: string, settings: Settings): string {
  * Explains why the program of `command:` did not start. A missing full path is only unmet, because its file system may
  * be mounted later. A bare name that is not in PATH is broken, so waiting cannot help.
  */
-function notStarted(program: string, error: string): Observation {
+function explainSpawnError(program: string, error: string): Observation {
   if (error === 'EACCES')
     return unmet(`${program} is not executable`, `make it executable: chmod +x ${shellQuote(program)}`);
   if (error !== 'ENOENT') return unknown(`${program} could not be started (${error})`);

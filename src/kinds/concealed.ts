@@ -2,7 +2,7 @@
  * The settings of a prerequisite from a muster.yaml that other users cannot read. Fields that may hold a password
  * contain a placeholder, so reports can show them safely. Only the check itself reads the true values, from `real`.
  */
-export type Concealable<Settings> = Settings & { readonly real?: Settings };
+type ConcealableSettings<Settings> = Settings & { readonly real?: Settings };
 
 /**
  * Reports show this text in place of a secret. It is not `***`, because muster would take that for a wildcard in a name
@@ -10,7 +10,7 @@ export type Concealable<Settings> = Settings & { readonly real?: Settings };
  */
 export const placeholder = '…';
 
-export function realOf<Settings>(settings: Concealable<Settings>): Settings {
+export function realOf<Settings>(settings: ConcealableSettings<Settings>): Settings {
   return settings.real ?? settings;
 }
 
@@ -21,6 +21,6 @@ export function realOf<Settings>(settings: Concealable<Settings>): Settings {
 export function concealed<Settings extends { readonly contains?: string | undefined }>(
   real: Settings,
   shown: Partial<Settings> = {},
-): Concealable<Settings> {
+): ConcealableSettings<Settings> {
   return { ...real, ...shown, ...(real.contains !== undefined && { contains: placeholder }), real };
 }

@@ -29,7 +29,7 @@ export interface Observation {
   readonly missingCarrier?: string;
 }
 
-const observing =
+const defineObservationFactory =
   (status: ObservationStatus) =>
   (reason: string, hint?: string, reasonCode?: ReasonCode): Observation => ({
     status,
@@ -38,14 +38,14 @@ const observing =
     ...(reasonCode && { reasonCode }),
   });
 
-export const met = observing('met');
-export const unmet = observing('unmet');
-export const broken = observing('broken');
-export const unknown = observing('unknown');
+export const met = defineObservationFactory('met');
+export const unmet = defineObservationFactory('unmet');
+export const broken = defineObservationFactory('broken');
+export const unknown = defineObservationFactory('unknown');
 
 /** Returns a handler for `catch` that turns the error of a check into a result with the status `unknown`. */
-export function asUnknown(what: string): (error: unknown) => Observation {
-  return error => unknown(`${what}: ${messageOf(error)}`);
+export function asUnknown(reasonPrefix: string): (error: unknown) => Observation {
+  return error => unknown(`${reasonPrefix}: ${messageOf(error)}`);
 }
 
 /** Returns `{ hint }` to spread into the result of a check, or `{}` if there is no hint. */
@@ -140,12 +140,12 @@ export interface Kind<Settings> {
    * Returns sample results for a rehearsal, which simulates a boot without running the real check. Without this method,
    * the simulation shows only "met" or "not met".
    */
-  rehearsed?(settings: Settings): Rehearsed;
+  rehearsed?(settings: Settings): RehearsalObservations;
   condition(
     settings: Settings,
     ports: Ports,
     options: CheckOptions,
-    conditionOf: (part: PartSpec) => Condition,
+    createPart: (part: PartSpec) => Condition,
   ): Condition;
 }
 
@@ -153,7 +153,7 @@ export interface Kind<Settings> {
  * Made-up results of a check, for simulating a boot: the message when the prerequisite is met, and the result when it
  * is not. `silence` is how long the simulated check takes to fail.
  */
-export type Rehearsed = readonly [met: string, unmet: Observation, silence?: Milliseconds];
+type RehearsalObservations = readonly [met: string, unmet: Observation, silence?: Milliseconds];
 
 /**
  * Sets how often muster checks a prerequisite that it must poll. The pause begins at `initial` and grows by `factor` up

@@ -43,10 +43,10 @@ export const briefLimit: Milliseconds = 10_000;
  * The time limit for `corosync -t` if muster cannot read TimeoutStartSec= of corosync.service. It is systemd's default
  * for that setting.
  */
-const usualLimit: Milliseconds = 90_000;
+const defaultTimeoutMs: Milliseconds = 90_000;
 /** The time limit for `corosync -t` if corosync.service has no start timeout. */
-const withoutLimit: Milliseconds = 300_000;
-const longest: Milliseconds = 3_600_000;
+const fallbackTimeoutMs: Milliseconds = 300_000;
+const maxTimeoutMs: Milliseconds = 3_600_000;
 
 export const corosyncConfigKind = polledKind<Settings>({
   key: 'corosync-config',
@@ -60,11 +60,11 @@ export const corosyncConfigKind = polledKind<Settings>({
   ],
   poll: (settings, ports) => ({
     look: createCheck(settings, ports),
-    tryTimeout: longest,
+    tryTimeout: maxTimeoutMs,
     whenMet,
-    nudges(again, signal) {
-      watchConf(ports, again, signal);
-      localLinks.watch(ports, onChange(again), signal);
+    nudges(recheck, signal) {
+      watchConf(ports, recheck, signal);
+      localLinks.watch(ports, onChange(recheck), signal);
     },
   }),
 });
@@ -74,8 +74,8 @@ function createCheck({ mayStayUnproved }: Settings, ports: Ports): (signal: Abor
   let unprovedSince: Milliseconds | undefined;
 
   return async signal => {
-    const began = ports.clock.now();
-    const { limit, hasFailed } = await startOf(ports);
+    const startedAt = ports.clock.now();
+    const { limit, hasFailed } = await readCorosyncStart(ports);
     // If corosync has already failed in this boot, muster does not start it while `corosync -t` hangs, probably on a
     // dead name server. Waiting brings the node up once that server is back.
     const mayPassUnproved = mayStayUnproved === true && !hasFailed;
@@ -93,19 +93,24 @@ function createCheck({ mayStayUnproved }: Settings, ports: Ports): (signal: Abor
       testConfig({ path, text }, ports, hasWaitedEnough() ? briefLimit : limit, signal),
       readLinks(ports, signal),
     ]);
-    unprovedSince = isUnproved ? (unprovedSince ?? began) : undefined;
+    unprovedSince = isUnproved ? (unprovedSince ?? startedAt) : undefined;
 
-    let seen = tested;
+    let observation = tested;
     if (missingFolder !== undefined && (await isMadeBySystemd(missingFolder, ports, signal)))
-      seen = met(`corosync.conf is readable; corosync -t cannot check more until systemd has created ${missingFolder}`);
+      observation = met(
+        `corosync.conf is readable; corosync -t cannot check more until systemd has created ${missingFolder}`,
+      );
     else if (isUnproved && hasWaitedEnough())
-      seen = met(`corosync.conf could not be checked, but corosync starts anyway: ${tested.reason}`, tested.hint);
-    if (!('links' in reading) || (seen.status !== 'met' && !mayLackRing)) return seen;
+      observation = met(
+        `corosync.conf could not be checked, but corosync starts anyway: ${tested.reason}`,
+        tested.hint,
+      );
+    if (!('links' in reading) || (observation.status !== 'met' && !mayLackRing)) return observation;
 
     const rings = await resolveRings(text, ports, signal);
     const missingCarrier = describeMissingCarrier(reading.links, rings);
     const missingRing = await checkRingAddresses(reading.links, rings, ports, signal);
-    if (missingRing === undefined) return withMissingCarrier(seen, missingCarrier);
+    if (missingRing === undefined) return withMissingCarrier(observation, missingCarrier);
 
     // An IPv6 address stays unusable until its interface has a carrier.
     const reason = clauses(missingRing.reason, missingCarrier);
@@ -113,24 +118,26 @@ function createCheck({ mayStayUnproved }: Settings, ports: Ports): (signal: Abor
   };
 }
 
-function withMissingCarrier(seen: Observation, missingCarrier: string | undefined): Observation {
-  if (missingCarrier === undefined || seen.status !== 'met') return seen;
-  return { ...seen, reason: `${seen.reason}, but ${missingCarrier}`, missingCarrier };
+function withMissingCarrier(observation: Observation, missingCarrier: string | undefined): Observation {
+  if (missingCarrier === undefined || observation.status !== 'met') return observation;
+  return { ...observation, reason: `${observation.reason}, but ${missingCarrier}`, missingCarrier };
 }
 
 /**
  * Returns the time limit for `corosync -t`, taken from the start timeout of corosync.service, and whether corosync has
  * failed to start in this boot. After such a failure, `corosync -t` must really pass.
  */
-async function startOf({ systemd }: Ports): Promise<{ readonly limit: Milliseconds; readonly hasFailed: boolean }> {
+async function readCorosyncStart({
+  systemd,
+}: Ports): Promise<{ readonly limit: Milliseconds; readonly hasFailed: boolean }> {
   const known = await Promise.all([systemd.unit(corosync), systemd.settings(corosync)]).catch(logError);
-  if (known === undefined) return { limit: usualLimit, hasFailed: false };
+  if (known === undefined) return { limit: defaultTimeoutMs, hasFailed: false };
 
   const [unit, settings] = known;
   if (isUp(unit)) return { limit: briefLimit, hasFailed: false };
 
-  const timeoutStartMs = settings?.timeoutStartMs ?? usualLimit;
-  const limit = Number.isFinite(timeoutStartMs) ? Math.min(timeoutStartMs, longest) : withoutLimit;
+  const timeoutStartMs = settings?.timeoutStartMs ?? defaultTimeoutMs;
+  const limit = Number.isFinite(timeoutStartMs) ? Math.min(timeoutStartMs, maxTimeoutMs) : fallbackTimeoutMs;
   return { limit, hasFailed: unit.inactiveExitAt > 0 && unit.activeEnterAt === 0 };
 }
 
@@ -143,7 +150,7 @@ export async function isMadeBySystemd(folder: string, { commands }: Ports, signa
   const argv = ['systemctl', 'show', ...properties, corosync];
   const { stdout } = await commands.run(argv, { timeout: briefLimit, signal });
 
-  const named = (property: string, parent: string) =>
+  const listFolders = (property: string, parent: string) =>
     (new RegExp(`^${property}=(.*)$`, 'm').exec(stdout)?.[1] ?? '').split(' ').map(name => `${parent}/${name}`);
-  return [...named('StateDirectory', '/var/lib'), ...named('LogsDirectory', '/var/log')].includes(folder);
+  return [...listFolders('StateDirectory', '/var/lib'), ...listFolders('LogsDirectory', '/var/log')].includes(folder);
 }

@@ -14,12 +14,12 @@ export async function nodeByHostname(nodes: readonly ClusterNode[], ports: Ports
 /** Resolves a ring address of corosync.conf. The list is empty if the name does not resolve. */
 export async function addressesOf(
   name: string,
-  limit: Milliseconds,
+  timeoutMs: Milliseconds,
   { network }: Ports,
   signal: AbortSignal,
 ): Promise<string[]> {
   const literal = canonicalAddress(name);
   if (literal !== undefined) return [literal];
-  const answer = await network.resolve({ name, type: undefined, server: undefined }, limit, signal);
+  const answer = await network.resolve({ name, type: undefined, server: undefined }, timeoutMs, signal);
   return 'answers' in answer ? answer.answers.map(canonical) : [];
 }

@@ -45,8 +45,8 @@ export function logFilesOf(conf: string): string[] {
 export function runWithoutLogs(
   argv: readonly string[],
   conf: Readonly<Record<'path' | 'text', string>>,
-  asker: Asker,
+  context: Asker,
 ): Promise<CommandResult> {
   const shell = ['unshare', '--mount', '--propagation=slave', 'sh', '-c', script, 'sh'];
-  return askOwner([...shell, conf.path, ...logFilesOf(conf.text), '--', ...argv], asker);
+  return askOwner([...shell, conf.path, ...logFilesOf(conf.text), '--', ...argv], context);
 }

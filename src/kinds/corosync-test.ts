@@ -51,8 +51,8 @@ export async function testConfig(
   }
 
   const message = reasonFrom(`${result.stderr}\n${result.stdout}`);
-  const isSilent = message === '' && refusals.includes(result.exitCode);
-  const logged = isSilent ? await messageInLog(ports, since, signal) : '';
+  const isSilent = message === '' && configErrorExitCodes.includes(result.exitCode);
+  const logged = isSilent ? await readErrorFromLog(ports, since, signal) : '';
   return invalid(result, conf, { message: message || logged, isFromLog: logged !== '' });
 }
 
@@ -60,7 +60,7 @@ export async function testConfig(
  * These exit statuses of `corosync -t` mean that a directory or the configuration is wrong, so the corosync daemon
  * would fail too.
  */
-const refusals: readonly (number | undefined)[] = [7, 8, 16];
+const configErrorExitCodes: readonly (number | undefined)[] = [7, 8, 16];
 
 /**
  * Matches the errors of corosync 3 and 2 when no node in corosync.conf is this machine. Both also print them if the
@@ -89,7 +89,7 @@ const missingFolders = [
 
 const badName = /failed to parse \w+ address '(?![\d.]+')/;
 
-interface Complaint {
+interface ErrorOutput {
   readonly message: string;
   /** Text from a log has to follow one of `logLeads`, which keeps it from other users. */
   readonly isFromLog: boolean;
@@ -98,12 +98,13 @@ interface Complaint {
 export function invalid(
   { exitCode, signal }: CommandResult,
   conf: ConfFile,
-  { message, isFromLog }: Complaint,
+  { message, isFromLog }: ErrorOutput,
 ): Tested {
   const lead = isFromLog ? `; ${logLeads.corosync}` : ': ';
   const problem = badName.test(message) ? 'has a name that does not resolve' : 'is not valid';
   const reason = `${conf.path} ${problem}${lead}${message || `corosync -t ended with ${exitCode ?? signal ?? 'no status'}`}`;
-  if (!refusals.includes(exitCode)) return { ...unmet(reason, 'see the error: corosync -t'), isUnproved: true };
+  if (!configErrorExitCodes.includes(exitCode))
+    return { ...unmet(reason, 'see the error: corosync -t'), isUnproved: true };
   if (noOwnNode.test(message) && conf.text !== '' && clusterNodes(conf.text).length === 0) {
     const hint = 'add a `nodelist` with the name and the addresses of each node, which corosync 3 needs';
     return unmet(`${reason}, because it has no nodelist`, hint, 'conf-mistake');
@@ -111,20 +112,20 @@ export function invalid(
 
   const missingFolder = missingFolders.map(pattern => pattern.exec(message)?.[1]).find(Boolean);
   if (missingFolder !== undefined)
-    return { ...unmet(reason, createFolder(missingFolder, isFromLog), 'conf-lacks-file'), missingFolder };
+    return { ...unmet(reason, buildMkdirHint(missingFolder, isFromLog), 'conf-lacks-file'), missingFolder };
 
   const hint = hints.find(([pattern]) => pattern.test(message))?.[1] ?? 'correct the file, and check it: corosync -t';
   if (message === '' || noOwnNode.test(message))
     return { ...unmet(reason, hint, 'conf-lacks-name'), mayLackRing: true };
-  return unmet(reason, hint, reasonCodeOf(message, conf));
+  return unmet(reason, hint, classifyError(message, conf));
 }
 
-function createFolder(folder: string, isFromLog: boolean): string {
-  const words = isFromLog ? `create the directory that ${logLeads.corosync}` : 'create the directory: ';
-  return `${words}mkdir ${shellQuote(folder)}`;
+function buildMkdirHint(folder: string, isFromLog: boolean): string {
+  const text = isFromLog ? `create the directory that ${logLeads.corosync}` : 'create the directory: ';
+  return `${text}mkdir ${shellQuote(folder)}`;
 }
 
-function reasonCodeOf(message: string, conf: ConfFile): ReasonCode {
+function classifyError(message: string, conf: ConfFile): ReasonCode {
   if (badName.test(message)) return 'conf-lacks-name';
   return conf.text === '' || message.includes('No such file') ? 'conf-lacks-file' : 'conf-mistake';
 }
@@ -133,28 +134,28 @@ function reasonCodeOf(message: string, conf: ConfFile): ReasonCode {
  * muster searches corosync's log up to this many times for the error of `corosync -t`, because the line may reach the
  * journal late.
  */
-const mostReadings = 5;
+const maxLogReads = 5;
 
 /**
  * Returns the error from the daemon's log, or an empty string. With `to_stderr: no`, which crmsh writes, `corosync -t`
  * prints it nowhere else.
  */
-async function messageInLog(
+async function readErrorFromLog(
   ports: Pick<Ports, 'commands' | 'files'>,
   since: Date,
   signal: AbortSignal,
 ): Promise<string> {
   const options = { timeout: 5000, signal, maxOutput: 128 * 1024 };
-  const ofCorosync = ['--identifier=corosync', fromRoot, `--since=@${Math.floor(since.getTime() / 1000)}`];
-  const journal = ['journalctl', '--quiet', '--no-pager', '--output=cat', '--lines=10', ...ofCorosync];
+  const filters = ['--identifier=corosync', fromRoot, `--since=@${Math.floor(since.getTime() / 1000)}`];
+  const journal = ['journalctl', '--quiet', '--no-pager', '--output=cat', '--lines=10', ...filters];
 
-  for (let reading = 1; reading <= mostReadings; reading += 1) {
+  for (let reading = 1; reading <= maxLogReads; reading += 1) {
     const [inJournal, inFile] = await Promise.all([
       ports.commands.run(journal, options),
       linesInOwnFile(corosync, ports, since, options),
     ]);
-    const words = ownWords(corosync, [...inJournal.stdout.split('\n'), ...inFile]);
-    if (words !== undefined) return reasonFrom(words);
+    const text = ownWords(corosync, [...inJournal.stdout.split('\n'), ...inFile]);
+    if (text !== undefined) return reasonFrom(text);
     if (inJournal.exitCode !== 0) break;
   }
 

@@ -45,19 +45,19 @@ export const dbusKind = eventKind({
   schema: z.strictObject({ dbus: wellKnownName }),
   describe: ({ dbus }) => `dbus ${dbus}`,
   condition({ dbus: name }, ports) {
-    const look = () =>
+    const checkOnce = () =>
       observe(name, ports).catch(asUnknown(`${name} cannot be checked, because the bus did not answer`));
 
     return {
-      look: signal => untilAborted(look(), signal),
+      look: signal => untilAborted(checkOnce(), signal),
       watch(report, signal) {
         let isOwned = false;
-        const changed = (owned: boolean) => {
+        const onOwnerChange = (owned: boolean) => {
           isOwned = owned;
           if (owned) report(met(`${name} has an owner`));
-          else void askForReason({ look, report, isCurrent: () => !isOwned }, ports.clock, signal);
+          else void askForReason({ look: checkOnce, report, isCurrent: () => !isOwned }, ports.clock, signal);
         };
-        ports.systemd.watchName(name, changed, signal);
+        ports.systemd.watchName(name, onOwnerChange, signal);
       },
     };
   },
@@ -66,11 +66,11 @@ export const dbusKind = eventKind({
 async function observe(name: string, ports: Ports): Promise<Observation> {
   const { owned, activatable } = await ports.systemd.name(name);
   if (owned) return met(`${name} has an owner`);
-  if (activatable) return unmet(`${name} has no owner`, await activationHint(name, ports));
+  if (activatable) return unmet(`${name} has no owner`, await buildActivationHint(name, ports));
   return unmet(`${name} has no owner`, 'its service is not running, or uses another name; see: busctl list');
 }
 
-async function activationHint(name: string, ports: Ports): Promise<string> {
+async function buildActivationHint(name: string, ports: Ports): Promise<string> {
   const unit = await activatedUnit(name, ports.files);
   const [state] = unit === undefined ? [] : await ports.systemd.list([unit]);
   if (!state) return 'its service starts when a program calls it, but muster does not call it';

@@ -19,7 +19,7 @@ import { countField, describePattern, needsPattern, pathsOf } from './path-patte
 
 /** This socket exists where udev runs. Containers have no udev, and systemd has no device units there. */
 const udevSocket = '/run/udev/control';
-const noDisk = 'its disk or the path to it is missing; see: lsblk';
+const missingDiskHint = 'its disk or the path to it is missing; see: lsblk';
 
 const devicePath = textField({
   error: 'must be the path of a block device, such as `/dev/mapper/data`',
@@ -44,47 +44,47 @@ export const deviceKind = eventKind({
     if (count !== undefined && !device.includes('*')) refuse('count', needsPattern);
   }),
   describe: ({ device, count }) => `device ${describePattern(device, count)}`,
-  rehearsed: ({ device }) => [`${device} exists`, unmet(`${device} does not exist`, noDisk)],
+  rehearsed: ({ device }) => [`${device} exists`, unmet(`${device} does not exist`, missingDiskHint)],
   condition({ device, count }, ports) {
     // No event reports when a multipath device loses its last path or regains one, so muster polls such a device.
     let hasMap = false;
 
-    const { look, watchEach } = pathsOf(device, count, ports.files, async path => {
-      const seen = await observe(path, ports);
-      const map = seen.status === 'met' ? await multipathMapOf(path, ports) : undefined;
+    const { look: checkOnce, watchEach } = pathsOf(device, count, ports.files, async path => {
+      const observation = await observe(path, ports);
+      const map = observation.status === 'met' ? await multipathMapOf(path, ports) : undefined;
       hasMap ||= map !== undefined;
-      if (map?.hasPath !== false) return seen;
+      if (map?.hasPath !== false) return observation;
       return unmet(`${path} exists, but the multipath map ${map.name} has no working path`, 'see: multipath -ll');
     });
 
-    const needsRetry = (seen: Observation) => hasMap || seen.status === 'unknown';
+    const needsRetry = (observation: Observation) => hasMap || observation.status === 'unknown';
     return {
-      look: signal => untilAborted(look(), signal),
+      look: signal => untilAborted(checkOnce(), signal),
       watch(report, signal) {
-        const check = checker({ look, report, needsRetry }, ports.clock, signal);
-        ports.files.watch(udevSocket, check, signal);
+        const recheck = checker({ look: checkOnce, report, needsRetry }, ports.clock, signal);
+        ports.files.watch(udevSocket, recheck, signal);
         watchEach((path, until) => {
           const unit = path.endsWith('/*') ? undefined : deviceUnitName(path);
-          ports.files.watch(path, check, until);
-          if (unit !== undefined) ports.systemd.watch(unit, check, until);
+          ports.files.watch(path, recheck, until);
+          if (unit !== undefined) ports.systemd.watch(unit, recheck, until);
         }, signal);
-        check();
+        recheck();
       },
     };
   },
 });
 
-async function hintOfMissing(files: Ports['files']): Promise<string> {
+async function buildMissingDeviceHint(files: Ports['files']): Promise<string> {
   const sessions = await iscsiSessions(files).catch(logErrorAndUse([]));
-  if (!sessions.some(({ isLoggedIn }) => isLoggedIn)) return noDisk;
-  return `${noDisk}; to find a LUN that was mapped after the login: iscsiadm -m session --rescan`;
+  if (!sessions.some(({ isLoggedIn }) => isLoggedIn)) return missingDiskHint;
+  return `${missingDiskHint}; to find a LUN that was mapped after the login: iscsiadm -m session --rescan`;
 }
 
 async function observe(path: string, { files, systemd }: Ports): Promise<Observation> {
   const type = await files.type(path);
   if (type === undefined && /[*?[]/.test(path))
     return unmet(`${path} does not exist`, 'a pattern has only `*`, and needs `count:` with the number of devices');
-  if (type === undefined) return unmet(`${path} does not exist`, await hintOfMissing(files));
+  if (type === undefined) return unmet(`${path} does not exist`, await buildMissingDeviceHint(files));
   if (type !== 'block') return unmet(`${path} is a ${type}, not a block device`);
   if ((await files.type(udevSocket)) === undefined)
     return met(`${path} exists (there is no udev to say whether it is ready)`);

@@ -14,40 +14,40 @@ export function eventKind<Settings>(kind: Omit<Kind<Settings>, 'polled'>): Kind<
  * The pause before muster repeats an event-driven check whose result may change without an event, as after a read
  * error.
  */
-const retryAfter = 2000;
+const retryDelayMs = 2000;
 
-interface Check<Seen> {
+interface Check<Result> {
   /** Reads the current state after an event. Resolves with undefined if the listener should get no result this time. */
-  readonly look: () => Promise<Seen | undefined>;
-  readonly report: (seen: Seen) => void;
-  readonly needsRetry?: (seen: Seen) => boolean;
+  readonly look: () => Promise<Result | undefined>;
+  readonly report: (result: Result) => void;
+  readonly needsRetry?: (result: Result) => boolean;
 }
 
 /**
  * Returns an event handler that runs the check and reports its result, until `signal` aborts. It serves events that
  * only say "something changed", such as those of inotify.
  */
-export function checker<Seen>(
-  { look, report, needsRetry }: Check<Seen>,
+export function checker<Result>(
+  { look, report, needsRetry }: Check<Result>,
   clock: Clock,
   signal: AbortSignal,
 ): OneAtATime {
   let isRetryDue = false;
   const retry = async () => {
     isRetryDue = true;
-    await clock.sleep(retryAfter, signal).catch(ignoreAbort(signal));
+    await clock.sleep(retryDelayMs, signal).catch(ignoreAbort(signal));
     isRetryDue = false;
-    if (!signal.aborted) check();
+    if (!signal.aborted) recheck();
   };
 
-  const check = oneAtATime(async () => {
-    const seen = await look().catch(ignoreAbort(signal));
-    if (seen === undefined || signal.aborted) return;
-    report(seen);
-    if (needsRetry?.(seen) && !isRetryDue) void retry();
+  const recheck = oneAtATime(async () => {
+    const result = await look().catch(ignoreAbort(signal));
+    if (result === undefined || signal.aborted) return;
+    report(result);
+    if (needsRetry?.(result) && !isRetryDue) void retry();
   });
 
-  return check;
+  return recheck;
 }
 
 /**
@@ -59,9 +59,9 @@ export async function askForReason(
   clock: Clock,
   signal: AbortSignal,
 ): Promise<void> {
-  for (let seen = await look(); isCurrent() && !signal.aborted; seen = await look()) {
-    report(seen);
-    if (seen.status !== 'unknown') return;
-    await clock.sleep(retryAfter, signal).catch(ignoreAbort(signal));
+  for (let result = await look(); isCurrent() && !signal.aborted; result = await look()) {
+    report(result);
+    if (result.status !== 'unknown') return;
+    await clock.sleep(retryDelayMs, signal).catch(ignoreAbort(signal));
   }
 }

@@ -55,26 +55,27 @@ export function withRules<Settings>(
 }
 
 /**
- * Defines the optional field `tryTimeout`, the time limit of one attempt to reach a server or program. `normally` is
+ * Defines the optional field `tryTimeout`, the time limit of one attempt to reach a server or program. `defaultMs` is
  * its default.
  */
-export function tryTimeoutField(normally: Milliseconds): Optional<Milliseconds> {
-  return optional(duration(), 'time limit of one try', { default: writeDuration(normally), examples: ['30s'] });
+export function tryTimeoutField(defaultMs: Milliseconds): Optional<Milliseconds> {
+  return optional(duration(), 'time limit of one try', { default: writeDuration(defaultMs), examples: ['30s'] });
 }
 
 /**
  * Returns the schema of a field that takes an absolute path, and removes doubled and trailing slashes from the value.
- * `own` can replace defaults such as the error message.
+ * `overrides` can replace defaults such as the error message.
  */
-export function absolutePath(example: string, own?: Partial<TextField<string>>): z.ZodMiniType<string> {
+export function absolutePath(example: string, overrides?: Partial<TextField<string>>): z.ZodMiniType<string> {
   return textField({
     error: `must be a path from the root, such as \`${example}\``,
     read: simplifyPath,
     pattern: '^/',
     examples: [example],
-    ...own,
+    ...overrides,
     explain: (text, shown) =>
-      own?.explain?.(text, shown) ?? `\`${shown}\` must be a path from the root without \`..\`, such as \`${example}\``,
+      overrides?.explain?.(text, shown) ??
+      `\`${shown}\` must be a path from the root without \`..\`, such as \`${example}\``,
   });
 }
 
@@ -85,8 +86,8 @@ export function absolutePath(example: string, own?: Partial<TextField<string>>):
 export function containsField(subject: string, example: string): Optional<string> {
   const expression = textField({
     error: `must be a regular expression, such as \`"${example}"\``,
-    read: text => (problemOf(text) === undefined ? text : undefined),
-    explain: problemOf,
+    read: text => (findRegexProblem(text) === undefined ? text : undefined),
+    explain: findRegexProblem,
   });
   return optional(expression, `a regular expression for ${subject}`, { examples: [example] });
 }
@@ -95,7 +96,7 @@ export function matches(source: string, text: string): boolean {
   return new RegExp(source, 'mu').test(text);
 }
 
-function problemOf(source: string): string | undefined {
+function findRegexProblem(source: string): string | undefined {
   try {
     new RegExp(source, 'mu');
     return undefined;
@@ -119,13 +120,13 @@ export function scopedIPv6(text: string): string | undefined {
   return /^[\w.-]+$/.test(zone) ? `${canonical}%${zone}` : undefined;
 }
 
-export function shorten(text: string, most: number): string {
-  return text.length > most ? `${text.slice(0, most - 1)}…` : text;
+export function shorten(text: string, maxLength: number): string {
+  return text.length > maxLength ? `${text.slice(0, maxLength - 1)}…` : text;
 }
 
-/** Joins at most `most` items with commas, and ends with `…` if there are more. */
-export function firstOf(items: readonly string[], most: number): string {
-  return `${items.slice(0, most).join(', ')}${items.length > most ? ', …' : ''}`;
+/** Joins at most `maxLength` items with commas, and ends with `…` if there are more. */
+export function firstOf(items: readonly string[], maxLength: number): string {
+  return `${items.slice(0, maxLength).join(', ')}${items.length > maxLength ? ', …' : ''}`;
 }
 
 // The following patterns go into the JSON schema, so that editors can mark mistakes in muster.yaml. muster's own

@@ -21,8 +21,8 @@ const example = '`https://nas.example.com:8443/health`';
  */
 const url = textField({
   error: `must be a URL, such as ${example}`,
-  read: text => (problemOf(text) === undefined ? new URL(text).href : undefined),
-  explain: problemOf,
+  read: text => (findUrlProblem(text) === undefined ? new URL(text).href : undefined),
+  explain: findUrlProblem,
   pattern: '^[Hh][Tt][Tt][Pp][Ss]?://',
   examples: ['https://nas.example.com:8443/health'],
 });
@@ -52,13 +52,13 @@ const isHeaderValue = (value: unknown) =>
  */
 const headers = mapped(
   z.record(z.string(), z.unknown(), 'must be a mapping of names to values, such as `{ Metadata: "true" }`').check(
-    z.refine(given => Object.keys(given).every(name => headerName.test(name)), badName),
+    z.refine(entries => Object.keys(entries).every(name => headerName.test(name)), badName),
     z.refine(
-      given => Object.values(given).every(isHeaderValue),
+      entries => Object.values(entries).every(isHeaderValue),
       'each value must be one line of ASCII text, in quotes',
     ),
   ),
-  given => Object.fromEntries(Object.entries(given).map(([name, value]) => [name, String(value)])),
+  entries => Object.fromEntries(Object.entries(entries).map(([name, value]) => [name, String(value)])),
 );
 
 const pemPath = textField({
@@ -92,12 +92,12 @@ export const httpKind = polledKind({
     if (ca !== undefined && !http.startsWith('https:'))
       refuse('ca', 'means nothing without TLS: write `https://` in the URL, or leave out `ca`');
   }),
-  describe: ({ http, method }) => `http ${method === undefined ? '' : `${method} `}${shown(http)}`,
-  conceal: settings => concealed(settings, { http: serverOnly(settings.http), headers: undefined }),
-  rehearsed: given => [
-    `${shown(given.http)} answered`,
-    judgeAnswer(given, noAnswer),
-    given.tryTimeout ?? defaultTimeout,
+  describe: ({ http, method }) => `http ${method === undefined ? '' : `${method} `}${formatUrl(http)}`,
+  conceal: settings => concealed(settings, { http: concealUrl(settings.http), headers: undefined }),
+  rehearsed: settings => [
+    `${formatUrl(settings.http)} answered`,
+    judgeAnswer(settings, noAnswer),
+    settings.tryTimeout ?? defaultTimeout,
   ],
   poll: ({ tryTimeout = defaultTimeout, ...settings }, ports) => ({
     tryTimeout,
@@ -114,7 +114,7 @@ export const httpKind = polledKind({
 });
 
 /** Says what is wrong with a URL, if anything. No message repeats the URL, because it may contain a password. */
-function problemOf(text: string): string | undefined {
+function findUrlProblem(text: string): string | undefined {
   const scheme = /^([a-z][a-z0-9+.-]*):\/\//i.exec(text)?.[1]?.toLowerCase();
   if (scheme === undefined) return `must be a URL that begins with \`https://\` or \`http://\`, such as ${example}`;
   if (scheme !== 'http' && scheme !== 'https')
@@ -138,7 +138,7 @@ function problemOf(text: string): string | undefined {
  * Replaces the path and query of a URL by `***`, and drops any user and password. Even the path may be a secret, as in
  * the URL of a webhook.
  */
-function serverOnly(url: string): string {
+function concealUrl(url: string): string {
   const { origin, pathname, search } = new URL(url);
   return pathname === '/' && search === '' ? `${origin}/` : `${origin}/***`;
 }
@@ -149,7 +149,7 @@ export function serverOf(settings: { readonly http: string }): { host: string; p
   return { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port) || usualPort };
 }
 
-function shown(url: string): string {
+function formatUrl(url: string): string {
   const { protocol, host, pathname, search } = new URL(url);
   return `${shorten(`${protocol}//${host}${pathname}`, 100)}${search === '' ? '' : '?…'}`;
 }
@@ -179,10 +179,10 @@ const certificateHints: Readonly<Record<CertificateProblem, string>> = {
 };
 
 function judgeFailure({ http, ca }: Settings, failure: HttpFailure): Observation {
-  const seen = unanswered(shown(http), failure, new URL(http).hostname);
+  const observation = unanswered(formatUrl(http), failure, new URL(http).hostname);
   if (failure.certificate === 'untrusted' && ca !== undefined)
-    return { ...seen, hint: `${ca} does not contain the authority that signed it` };
-  return failure.certificate ? { ...seen, hint: certificateHints[failure.certificate] } : seen;
+    return { ...observation, hint: `${ca} does not contain the authority that signed it` };
+  return failure.certificate ? { ...observation, hint: certificateHints[failure.certificate] } : observation;
 }
 
 function judgeAnswer(settings: Settings, answer: HttpAnswer | HttpFailure): Observation {
@@ -190,7 +190,7 @@ function judgeAnswer(settings: Settings, answer: HttpAnswer | HttpFailure): Obse
 
   const { http, status: wanted, contains } = settings;
   const { status, body } = answer;
-  const name = shown(http);
+  const name = formatUrl(http);
   const answered = `${name} answered with status ${status}`;
   const isWanted = wanted ? wanted.includes(status) : status >= 200 && status <= 299;
   if (isWanted) {

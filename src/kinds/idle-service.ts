@@ -66,15 +66,15 @@ function hasRun({ activeExitAt, inactiveExitAt, inactiveEnterAt, stateChangeAt }
 }
 
 /** systemd shows a stopped service like one that has exited. This file tells later attempts and `muster check`. */
-const stopRecord = ({ id }: UnitFacts): string => `/run/muster/stopped/${id}`;
+const getStopRecordPath = ({ id }: UnitFacts): string => `/run/muster/stopped/${id}`;
 
 /** Without the record only this run knows of the stop, so a full /run does no harm. */
 async function recordStop(service: UnitFacts, files: Files): Promise<void> {
   if (service.inactiveEnterAt === 0) return;
-  await files.write(stopRecord(service), `${service.inactiveEnterAt}\n`).catch(logError);
+  await files.write(getStopRecordPath(service), `${service.inactiveEnterAt}\n`).catch(logError);
 }
 
 async function isStopRecorded(service: UnitFacts, files: Files): Promise<boolean> {
-  const record = await files.read(stopRecord(service)).catch(logError);
+  const record = await files.read(getStopRecordPath(service)).catch(logError);
   return record === `${service.inactiveEnterAt}\n`;
 }

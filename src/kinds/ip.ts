@@ -16,8 +16,8 @@ import { checker } from './event-driven.ts';
  * `ip monitor` does not say when it begins to listen, so it may miss early changes. muster therefore reads links and
  * routes again after these delays.
  */
-const readAgainAfter = [1000, 5000];
-const restartAfter = 1000;
+const rereadDelaysMs = [1000, 5000];
+const restartDelayMs = 1000;
 
 /**
  * `ip monitor` prints nothing for a route that disappears with its nexthop object, link or address. So muster monitors
@@ -28,7 +28,7 @@ const monitorArgv = ['ip', 'monitor', 'label', 'link', 'address', 'route', 'next
  * Matches the lines of `ip monitor` about routes. A routing daemon can cause many of them, so muster does not read the
  * interfaces again for those.
  */
-const ofRoutesAlone = /^\[(ROUTE|NEXTHOP)\]/;
+const routeEventLine = /^\[(ROUTE|NEXTHOP)\]/;
 
 /**
  * Runs `ip monitor` until abort. Whenever that exits, muster restarts it after a second and reads links and routes
@@ -37,7 +37,7 @@ const ofRoutesAlone = /^\[(ROUTE|NEXTHOP)\]/;
 async function monitor({ commands, clock }: Ports, report: (line: string) => void, signal: AbortSignal): Promise<void> {
   const readAll = async (until: AbortSignal) => {
     report('');
-    for (const delay of readAgainAfter) {
+    for (const delay of rereadDelaysMs) {
       await clock.sleep(delay, until).catch(ignoreAbort(until));
       if (until.aborted) return;
       report('');
@@ -49,45 +49,48 @@ async function monitor({ commands, clock }: Ports, report: (line: string) => voi
     const ended = commands.follow(monitorArgv, report, signal).then(() => stream.abort());
     void readAll(AbortSignal.any([signal, stream.signal]));
     await ended;
-    await clock.sleep(restartAfter, signal).catch(ignoreAbort(signal));
+    await clock.sleep(restartDelayMs, signal).catch(ignoreAbort(signal));
   }
 }
 
-const watchMonitor = sharedWatch<string>((ports, report, signal) => void monitor(ports, report, signal));
+const watchMonitor = shareWatch<string>((ports, report, signal) => void monitor(ports, report, signal));
 
-type About = 'network interfaces' | 'routes';
+type NetworkTopic = 'network interfaces' | 'routes';
 
 export interface IpProblem {
   readonly problem: string;
   readonly hint?: string;
 }
 
-export function cannotSee({ problem, hint }: IpProblem, about: About): Observation {
-  return unknown(`muster cannot read the ${about}: ${problem}`, hint);
+export function cannotSee({ problem, hint }: IpProblem, topic: NetworkTopic): Observation {
+  return unknown(`muster cannot read the ${topic}: ${problem}`, hint);
 }
 
-export interface Subject<Known> {
+export interface Subject<State> {
   /** Reports the current interfaces or routes as `ip` lists them, and again after each possible change, until abort. */
-  readonly watch: Watch<Known | IpProblem>;
+  readonly watch: Watch<State | IpProblem>;
   /**
    * Builds the check of a prerequisite, which passes the current interfaces or routes to `evaluate` each time that
    * muster has read them.
    */
-  condition(ports: Ports, evaluate: (known: Known) => Observation): Condition;
+  condition(ports: Ports, evaluate: (state: State) => Observation): Condition;
 }
 
 /**
  * Makes a shared source of network state, such as the interfaces of this node, so that one call of `ip` serves all
  * watching prerequisites. `read` rejects only on abort.
  */
-export function subject<Known extends object>(about: About, read: Ask<Ports, Known | IpProblem>): Subject<Known> {
-  const hasFailed = (reading: Known | IpProblem): reading is IpProblem => 'problem' in reading;
-  const watch = sharedWatch<Known | IpProblem>((ports, report, signal) => {
-    const check = checker({ look: () => read(ports, signal), report, needsRetry: hasFailed }, ports.clock, signal);
+export function subject<State extends object>(
+  topic: NetworkTopic,
+  read: Query<Ports, State | IpProblem>,
+): Subject<State> {
+  const hasFailed = (reading: State | IpProblem): reading is IpProblem => 'problem' in reading;
+  const watch = shareWatch<State | IpProblem>((ports, report, signal) => {
+    const recheck = checker({ look: () => read(ports, signal), report, needsRetry: hasFailed }, ports.clock, signal);
     // If `ip monitor` is already running, a new watcher must read the state once by itself. After that, it reads again
     // whenever the monitor reports a change.
     const changed: Listener<string> = (line, hasJoined) => {
-      if (hasJoined || about === 'routes' || !ofRoutesAlone.test(line)) check();
+      if (hasJoined || topic === 'routes' || !routeEventLine.test(line)) recheck();
     };
     watchMonitor(ports, changed, signal);
   });
@@ -95,8 +98,8 @@ export function subject<Known extends object>(about: About, read: Ask<Ports, Kno
   return {
     watch,
     condition(ports, evaluate) {
-      const observe = (reading: Known | IpProblem) =>
-        hasFailed(reading) ? cannotSee(reading, about) : evaluate(reading);
+      const observe = (reading: State | IpProblem) =>
+        hasFailed(reading) ? cannotSee(reading, topic) : evaluate(reading);
       return {
         look: async signal => observe(await untilAborted(read(ports, signal), signal)),
         watch: (report, signal) => watch(ports, reading => report(observe(reading)), signal),
@@ -112,7 +115,7 @@ type Watch<Value> = (ports: Ports, report: Listener<Value>, signal: AbortSignal)
  * Wraps `watch` so that all listeners share one running instance, which stops when the last listener leaves. A listener
  * that joins later gets the latest value at once.
  */
-function sharedWatch<Value>(watch: Watch<Value>): Watch<Value> {
+function shareWatch<Value>(watch: Watch<Value>): Watch<Value> {
   type Shared = { listeners: Set<Listener<Value>>; finished: AbortController; latest?: Value };
   const running = new WeakMap<Commands, Shared>();
 
@@ -140,32 +143,32 @@ function sharedWatch<Value>(watch: Watch<Value>): Watch<Value> {
   };
 }
 
-type Ask<Source, Answer> = (source: Source, signal: AbortSignal) => Promise<Answer>;
+type Query<Source, Answer> = (source: Source, signal: AbortSignal) => Promise<Answer>;
 
 /**
- * Wraps `ask` so that simultaneous calls with the same `source` share one request and its answer. A later call makes a
+ * Wraps `query` so that simultaneous calls with the same `source` share one request and its answer. A later call makes a
  * new request. The request is aborted only when all its callers have aborted.
  */
-export function sharedQuestion<Source extends object, Answer>(ask: Ask<Source, Answer>): Ask<Source, Answer> {
-  const open = new WeakMap<Source, ReturnType<typeof begin>>();
+export function sharedQuestion<Source extends object, Answer>(query: Query<Source, Answer>): Query<Source, Answer> {
+  const pending = new WeakMap<Source, ReturnType<typeof begin>>();
   const begin = (source: Source) => {
     const finished = new AbortController();
-    const question = { answer: ask(source, finished.signal), finished, waiting: 0 };
-    open.set(source, question);
-    queueMicrotask(() => open.delete(source));
-    return question;
+    const request = { answer: query(source, finished.signal), finished, waiting: 0 };
+    pending.set(source, request);
+    queueMicrotask(() => pending.delete(source));
+    return request;
   };
 
   return async (source, signal) => {
     signal.throwIfAborted();
-    const question = open.get(source) ?? begin(source);
-    question.waiting += 1;
+    const request = pending.get(source) ?? begin(source);
+    request.waiting += 1;
 
     try {
-      return await untilAborted(question.answer, signal);
+      return await untilAborted(request.answer, signal);
     } finally {
-      question.waiting -= 1;
-      if (question.waiting === 0) question.finished.abort();
+      request.waiting -= 1;
+      if (request.waiting === 0) request.finished.abort();
     }
   };
 }
@@ -176,13 +179,13 @@ const maxOutput = 16 * 1024 * 1024;
 
 /** Asks `ip -json`, whose output does not depend on the version as its text does. Rejects only on abort. */
 export async function askIp<Row>(
-  question: string,
+  request: string,
   row: z.ZodMiniType<Row>,
   commands: Commands,
   signal: AbortSignal,
 ): Promise<Row[] | IpProblem> {
-  const name = question.replace(/^-\d /, '');
-  const result = await commands.run(['ip', '-json', ...question.split(' ')], { timeout, signal, maxOutput });
+  const name = request.replace(/^-\d /, '');
+  const result = await commands.run(['ip', '-json', ...request.split(' ')], { timeout, signal, maxOutput });
   if (result.spawnError !== undefined)
     return { problem: `ip cannot be run (${result.spawnError})`, hint: installHints.ip };
   if (result.timedOut) return { problem: `\`ip ${name}\` did not answer` };
@@ -252,14 +255,14 @@ function toLink({ ifname: name, altnames = [], flags = [], ...row }: z.infer<typ
   return [{ name, names: [name, ...altnames], ...state, addresses }];
 }
 
-const askLinks = sharedQuestion(async (commands: Commands, signal) => {
+const queryLinks = sharedQuestion(async (commands: Commands, signal) => {
   const rows = await askIp('address show', linkRow, commands, signal);
   return 'problem' in rows ? rows : { links: rows.flatMap(toLink) };
 });
 
 /** Returns all links, or why they could not be read. Rejects only on abort. */
-export function readLinks({ commands }: Pick<Ports, 'commands'>, signal: AbortSignal): ReturnType<typeof askLinks> {
-  return askLinks(commands, signal);
+export function readLinks({ commands }: Pick<Ports, 'commands'>, signal: AbortSignal): ReturnType<typeof queryLinks> {
+  return queryLinks(commands, signal);
 }
 
 export const localLinks = subject<{ links: Link[] }>('network interfaces', readLinks);

@@ -41,30 +41,33 @@ export const iscsiKind: Kind<{ readonly iscsi: string }> = {
   polled: true,
   schema: z.strictObject({ iscsi: target }),
   describe: ({ iscsi }) => `iscsi ${iscsi}, logged in by muster`,
-  rehearsed: ({ iscsi }) => [`logged in to ${named(iscsi)}`, unmet(`not logged in to ${named(iscsi)}`, seeLogin)],
+  rehearsed: ({ iscsi }) => [
+    `logged in to ${describeTarget(iscsi)}`,
+    unmet(`not logged in to ${describeTarget(iscsi)}`, seeLogin),
+  ],
   condition({ iscsi }, ports, polling) {
     const initiator = new Initiator(iscsi, ports);
-    const look = (): Promise<Observation> =>
-      sessionsTo(iscsi, ports).then(
+    const checkOnce = (): Promise<Observation> =>
+      listSessionsTo(iscsi, ports).then(
         sessions => judgeSessions(iscsi, sessions, initiator.refusal),
         asUnknown('the iSCSI sessions cannot be read'),
       );
     const actions = [(signal: AbortSignal) => initiator.logInAndScan(signal)];
-    return { ...pollingCondition({ look, tryTimeout: 5000 }, polling, ports), actions };
+    return { ...pollingCondition({ look: checkOnce, tryTimeout: 5000 }, polling, ports), actions };
   },
 };
 
-function named(wanted: string): string {
+function describeTarget(wanted: string): string {
   return wanted === anyIscsiTarget ? 'any iSCSI target' : wanted;
 }
 
-async function sessionsTo(wanted: string, { files }: Ports): Promise<IscsiSession[]> {
+async function listSessionsTo(wanted: string, { files }: Ports): Promise<IscsiSession[]> {
   const sessions = await iscsiSessions(files);
   return sessions.filter(({ target }) => wanted === anyIscsiTarget || isSameIscsiTarget(target, wanted));
 }
 
-export function isSameIscsiTarget(one: string, other: string): boolean {
-  return one.toLowerCase() === other.toLowerCase();
+export function isSameIscsiTarget(target: string, other: string): boolean {
+  return target.toLowerCase() === other.toLowerCase();
 }
 
 function judgeSessions(wanted: string, sessions: readonly IscsiSession[], refusal: string): Observation {
@@ -72,19 +75,19 @@ function judgeSessions(wanted: string, sessions: readonly IscsiSession[], refusa
   const withDisk = working.find(({ hasDisk }) => hasDisk);
   if (withDisk) return met(`logged in to ${withDisk.target}`);
   if (working[0]) return unmet(`logged in to ${working[0].target}, but it shows no disk`, seeMapping);
-  return unmet(`not logged in to ${named(wanted)}${refusal && `: ${refusal}`}`, seeLogin);
+  return unmet(`not logged in to ${describeTarget(wanted)}${refusal && `: ${refusal}`}`, seeLogin);
 }
 
 /**
  * The longest time that muster waits for one round of iSCSI logins and scans, because iscsiadm itself waits for the
  * slowest path. The next round skips logins that are still in progress.
  */
-const roundLimit: Milliseconds = 5000;
+const roundTimeoutMs: Milliseconds = 5000;
 /**
  * The time limit for one iscsiadm call. It is longer than iscsid tries to log in, because a killed iscsiadm may leave
  * its database locked.
  */
-const callLimit: Milliseconds = 180_000;
+const iscsiadmTimeoutMs: Milliseconds = 180_000;
 
 /**
  * Logs in to iSCSI targets and scans their sessions for new LUNs, with iscsiadm. It never logs out, and a scan removes
@@ -105,7 +108,7 @@ class Initiator {
   async logInAndScan(signal: AbortSignal): Promise<void> {
     if (await this.#isLoginOfBootQueued()) return;
     signal.throwIfAborted();
-    await within(Promise.all([this.#logIn(), this.#scan()]), roundLimit, this.#ports.clock, signal);
+    await within(Promise.all([this.#logIn(), this.#scan()]), roundTimeoutMs, this.#ports.clock, signal);
   }
 
   /**
@@ -118,17 +121,17 @@ class Initiator {
   }
 
   async #logIn(): Promise<void> {
-    const logins = await this.#logins();
-    const results = await Promise.all(logins.map(which => this.#iscsiadm('node', which)));
-    const withRecord = results.filter(({ exitCode }) => exitCode !== noRecord);
-    this.refusal = (withRecord.length > 0 ? withRecord : results).map(refusalIn).find(Boolean) ?? '';
+    const logins = await this.#listLoginArguments();
+    const results = await Promise.all(logins.map(args => this.#iscsiadm('node', args)));
+    const withRecord = results.filter(({ exitCode }) => exitCode !== noRecordExitCode);
+    this.refusal = (withRecord.length > 0 ? withRecord : results).map(parseLoginError).find(Boolean) ?? '';
   }
 
   /**
    * Returns the options of each login. muster prefers `--loginall`, because a login by target name would also use the
    * portals that an administrator has set to manual.
    */
-  async #logins(): Promise<string[][]> {
+  async #listLoginArguments(): Promise<string[][]> {
     const wanted = this.#wanted;
     const automatic = await automaticTargets(this.#ports.files).catch(logErrorAndUse([]));
     const targets = automatic.filter(({ name }) => wanted === anyIscsiTarget || isSameIscsiTarget(name, wanted));
@@ -139,7 +142,7 @@ class Initiator {
 
   /** Scans the working sessions, because Linux does not notice a LUN that the array maps after the login. */
   async #scan(): Promise<void> {
-    const sessions = await sessionsTo(this.#wanted, this.#ports).catch(logErrorAndUse([]));
+    const sessions = await listSessionsTo(this.#wanted, this.#ports).catch(logErrorAndUse([]));
     const working = sessions.filter(({ isLoggedIn }) => isLoggedIn);
     if (working.length === 0) return;
     // One `iscsiadm --rescan` for all sessions is cheaper, but may hang at a session whose path is dead. If there is
@@ -158,18 +161,18 @@ class Initiator {
   }
 
   #iscsiadm(mode: 'node' | 'session', args: readonly string[]): Promise<CommandResult> {
-    const options = { timeout: callLimit, signal: new AbortController().signal, outside: true };
+    const options = { timeout: iscsiadmTimeoutMs, signal: new AbortController().signal, outside: true };
     return this.#ports.commands.run(['iscsiadm', '--mode', mode, ...args], options);
   }
 }
 
 /** iscsiadm exits with this status (ISCSI_ERR_NO_OBJS_FOUND) if its database has no matching target to log in to. */
-const noRecord = 21;
+const noRecordExitCode = 21;
 
 /** Returns the reason why a login failed, or an empty string if iscsiadm gave none. */
-function refusalIn({ spawnError, exitCode, stderr }: CommandResult): string {
+function parseLoginError({ spawnError, exitCode, stderr }: CommandResult): string {
   if (spawnError !== undefined) return `iscsiadm cannot be run (${spawnError})`;
-  if (exitCode === noRecord) return 'iscsiadm has no record to log in with';
+  if (exitCode === noRecordExitCode) return 'iscsiadm has no record to log in with';
   // The pattern ignores iscsiadm's error 15, which only says that a login is already in progress.
   return /initiator reported error \((?!15 )\d+ - (.*)\)/.exec(stderr)?.[1] ?? '';
 }

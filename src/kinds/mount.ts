@@ -46,11 +46,11 @@ const fileSystemType = z.string(badType).check(z.refine(text => /^[\w.-]{1,64}$/
  * Matches mount options, such as `nofail`, that only mount(8) and systemd use. The kernel never shows them, so muster
  * refuses them in `options:`.
  */
-const notOfTheKernel = /^(defaults|_netdev|nofail|(no)?auto|(no)?users?|owner|group|(X|x)-.*|comment=.*)$/;
+const userspaceOption = /^(defaults|_netdev|nofail|(no)?auto|(no)?users?|owner|group|(X|x)-.*|comment=.*)$/;
 
 const option = z.string({ error: 'must be a mount option, such as `noatime`' }).check(
   z.refine(text => /^[^\s,]{1,200}$/.test(text), { error: 'must be one mount option, such as `noatime`' }),
-  z.refine(text => !notOfTheKernel.test(text), {
+  z.refine(text => !userspaceOption.test(text), {
     error: issue => `\`${String(issue.input)}\` is for mount and systemd only: a mounted file system does not show it`,
   }),
 );
@@ -90,36 +90,37 @@ export const mountKind = eventKind({
  * mounts the path. Such a file system must stay out of fstab, so the hint names the resource instead.
  */
 function withResourceHint(path: string, mounted: Condition, { files }: Ports): Condition {
-  const mountsIt = ({ agent, parameters }: Resource) =>
+  const mountsPath = ({ agent, parameters }: Resource) =>
     agent.endsWith(':Filesystem') && simplifyPath(parameters.get('directory') ?? '') === path;
   let reading: Promise<unknown> | undefined;
   let resource: Resource | undefined;
-  const readOnce = () => (reading ??= readCib(files).then(cib => (resource = cib?.resources.find(mountsIt)), logError));
+  const readOnce = () =>
+    (reading ??= readCib(files).then(cib => (resource = cib?.resources.find(mountsPath)), logError));
 
-  const corrected = (seen: Observation): Observation => {
-    if (seen.reasonCode !== 'no-mount-unit' || resource === undefined) return seen;
-    return unmet(seen.reason, `the cluster resource ${resource.id} mounts it; see: crm_mon -1 --inactive`);
+  const correctHint = (mountResult: Observation): Observation => {
+    if (mountResult.reasonCode !== 'no-mount-unit' || resource === undefined) return mountResult;
+    return unmet(mountResult.reason, `the cluster resource ${resource.id} mounts it; see: crm_mon -1 --inactive`);
   };
 
   return {
     async look(signal) {
-      const seen = await mounted.look(signal);
-      if (seen.reasonCode === 'no-mount-unit') await untilAborted(readOnce(), signal);
-      return corrected(seen);
+      const mountResult = await mounted.look(signal);
+      if (mountResult.reasonCode === 'no-mount-unit') await untilAborted(readOnce(), signal);
+      return correctHint(mountResult);
     },
     watch(report, signal) {
       let latest: Observation | undefined;
-      const reportIfCurrent = (seen: Observation): void => {
-        if (latest === seen && !signal.aborted) report(corrected(seen));
+      const reportIfCurrent = (mountResult: Observation): void => {
+        if (latest === mountResult && !signal.aborted) report(correctHint(mountResult));
       };
 
-      mounted.watch(seen => {
+      mounted.watch(mountResult => {
         // Only the very first result waits until muster has read pacemaker's configuration (CIB) for a better hint.
         // Later results must not wait, because a lost mount has to count at once.
-        const mayWait = latest === undefined && seen.reasonCode === 'no-mount-unit';
-        latest = seen;
-        if (!mayWait) report(corrected(seen));
-        else void readOnce().then(() => reportIfCurrent(seen));
+        const mayWait = latest === undefined && mountResult.reasonCode === 'no-mount-unit';
+        latest = mountResult;
+        if (!mayWait) report(correctHint(mountResult));
+        else void readOnce().then(() => reportIfCurrent(mountResult));
       }, signal);
     },
   };
@@ -134,7 +135,7 @@ export function judgeMount(path: string): UnitRules {
     byState(state) {
       const { name, activeState } = state;
       if (isUp(state)) return met(`${path} is mounted`);
-      if (state.loadState === 'masked') return notLoaded(path, state);
+      if (state.loadState === 'masked') return judgeLoadFailure(path, state);
       if (state.loadState === 'not-found') {
         return unmet(
           `${path} is not mounted`,
@@ -147,7 +148,7 @@ export function judgeMount(path: string): UnitRules {
       if (activeState === 'deactivating') return unmet(`${path} is being unmounted`);
       return undefined;
     },
-    byDetails: (details, context) => notLoaded(path, details) ?? explainUnmounted(path, details, context),
+    byDetails: (details, context) => judgeLoadFailure(path, details) ?? explainUnmounted(path, details, context),
   };
 }
 
@@ -178,23 +179,30 @@ function explainUnmounted(path: string, details: UnitDetails, { starters, lackin
     const hint = `see why: journalctl -b -u ${shellQuote(check.name)}; after the repair: ${start}`;
     return unmet(`${absent}, because the check of its file system failed`, hint);
   }
-  if (!device) return unmet(absent, `${unmountedReason(details)}; to mount it: ${start}`);
+  if (!device) return unmet(absent, `${describeWhyUnmounted(details)}; to mount it: ${start}`);
 
   const hint = `systemd will not mount it by itself; once the device is there: ${start}`;
   return unmet(`${absent}, because its device ${pathOfUnit(device.name)} is not there`, hint);
 }
 
-function unmountedReason({ wantedBy, requiredBy, boundBy, upheldBy, fragmentPath, activeExitAt }: UnitDetails): string {
-  const [puller] = [...requiredBy, ...wantedBy, ...boundBy, ...upheldBy];
+function describeWhyUnmounted({
+  wantedBy,
+  requiredBy,
+  boundBy,
+  upheldBy,
+  fragmentPath,
+  activeExitAt,
+}: UnitDetails): string {
+  const [dependent] = [...requiredBy, ...wantedBy, ...boundBy, ...upheldBy];
   const isInFstab = fragmentPath.startsWith('/run/systemd/generator');
-  if (puller === undefined)
+  if (dependent === undefined)
     return `${isInFstab ? 'it is in /etc/fstab with noauto' : 'no other unit pulls it in'}, so nothing mounts it`;
   // Only ActiveExitTimestamp proves that the path was mounted earlier, because a failed mount also ends as inactive.
   if (activeExitAt > 0) return 'it was mounted and has been unmounted';
-  return `${puller} gave up mounting it, or it was added after the boot`;
+  return `${dependent} gave up mounting it, or it was added after the boot`;
 }
 
-function notLoaded(path: string, unit: UnitState & { readonly loadError?: string }): Observation | undefined {
+function judgeLoadFailure(path: string, unit: UnitState & { readonly loadError?: string }): Observation | undefined {
   const problem = whyNotLoaded(unit.name, unit);
   if (!problem) return undefined;
   const fstab = problem.code === 'unit-bad' ? '; if it comes from /etc/fstab, correct its line there' : '';
@@ -207,18 +215,18 @@ function notLoaded(path: string, unit: UnitState & { readonly loadError?: string
  */
 function withTableCheck(wanted: Settings, mounted: Condition, { files, clock }: Ports): Condition {
   const unreadable = asUnknown(`${wanted.mount} is mounted, but the table of mounts cannot be read`);
-  const inspect = (seen: Observation) =>
-    seen.status === 'met' ? judgeByTable(wanted, files).catch(unreadable) : Promise.resolve(seen);
+  const inspect = (mountResult: Observation) =>
+    mountResult.status === 'met' ? judgeByTable(wanted, files).catch(unreadable) : Promise.resolve(mountResult);
   let check: OneAtATime | undefined;
 
   return {
     look: async signal => untilAborted(inspect(await mounted.look(signal)), signal),
     watch(report, signal) {
-      let seen: Observation | undefined;
-      const changed = checker({ look: async () => seen && (await inspect(seen)), report }, clock, signal);
+      let mountResult: Observation | undefined;
+      const changed = checker({ look: async () => mountResult && (await inspect(mountResult)), report }, clock, signal);
 
       mounted.watch(observation => {
-        seen = observation;
+        mountResult = observation;
         changed();
       }, signal);
       files.watchMounts(changed, signal);
@@ -233,7 +241,7 @@ async function judgeByTable({ mount: path, options = [], ...wanted }: Settings, 
   if (!found) return unmet(`${path} is mounted, but not in the table of mounts`);
 
   const { type: fstype, options: present } = found;
-  if (wanted.fstype !== undefined && !isCalled(wanted.fstype, fstype)) {
+  if (wanted.fstype !== undefined && !matchesFstype(wanted.fstype, fstype)) {
     const hint = `mount the right file system there, or correct the prerequisite to \`fstype: ${fstype}\``;
     return unmet(`${path} is mounted, but as ${fstype}, not ${wanted.fstype}`, hint);
   }
@@ -256,6 +264,6 @@ async function judgeByTable({ mount: path, options = [], ...wanted }: Settings, 
  * True if the wanted file system type matches the one that the kernel shows. As in /etc/fstab, `nfs` also matches
  * `nfs4`, and `sshfs` matches `fuse.sshfs`.
  */
-function isCalled(wanted: string, fstype: string): boolean {
+function matchesFstype(wanted: string, fstype: string): boolean {
   return fstype === wanted || fstype === `fuse.${wanted}` || (wanted === 'nfs' && fstype === 'nfs4');
 }

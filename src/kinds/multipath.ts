@@ -8,7 +8,7 @@ import type { Ports } from '../ports.ts';
 
 type MapPorts = Pick<Ports, 'files' | 'commands'>;
 
-export interface MultipathMap {
+interface MultipathMap {
   readonly name: string;
   /**
    * True if the map has a working path. It is also true in case of doubt, because a wrong "no" would keep the node
@@ -54,8 +54,8 @@ export async function multipathMapOf(path: string, ports: MapPorts): Promise<Mul
  * array has unmapped the LUN. muster reads udev's MPATH_DEVICE_READY first, to avoid running dmsetup each time.
  */
 async function haveAllPathsFailed(name: string, number: string, ports: MapPorts): Promise<boolean> {
-  const noted = (await ports.files.read(`/run/udev/data/b${number}`)) ?? '';
-  if (!/^E:MPATH_DEVICE_READY=0$/m.test(noted)) return false;
+  const udevData = (await ports.files.read(`/run/udev/data/b${number}`)) ?? '';
+  if (!/^E:MPATH_DEVICE_READY=0$/m.test(udevData)) return false;
   const argv = ['dmsetup', 'status', '--noflush', '--', name];
   const options = { timeout: 5000, signal: new AbortController().signal, outside: true };
   const { exitCode, stdout } = await ports.commands.run(argv, options);

@@ -41,8 +41,8 @@ export function nameOrIPv4(text: string): string | undefined {
 }
 
 export function readHostAndPort(text: string): { host: string; port: number } | undefined {
-  const [, six, name = '', digits] = /^(?:\[([^\]]+)\]|([^:[\]/@\s]+)):(\d{1,5})$/.exec(text) ?? [];
-  const host = six === undefined ? nameOrIPv4(name) : scopedIPv6(six);
+  const [, ipv6, name = '', digits] = /^(?:\[([^\]]+)\]|([^:[\]/@\s]+)):(\d{1,5})$/.exec(text) ?? [];
+  const host = ipv6 === undefined ? nameOrIPv4(name) : scopedIPv6(ipv6);
   const port = Number(digits);
   return host !== undefined && port > 0 && port < 65_536 ? { host, port } : undefined;
 }

@@ -14,15 +14,16 @@ export const notKind: Kind<CombinedSettings> = {
   ...defineListKind('not', 'its part was checked and is not met', () => 1),
   parts: { path: ['not'], form: 'one' },
   schema: mapped(z.strictObject({ not: partSchema }), ({ not }) => ({ parts: [not] })),
-  condition: ({ parts }, { clock }, _polling, conditionOf) => combineConditions(parts.map(conditionOf), notMet, clock),
+  condition: ({ parts }, { clock }, _polling, createPart) =>
+    combineConditions(parts.map(createPart), invertObservation, clock),
 };
 
 /**
  * Inverts the result of the check inside `not:`. An `unknown` result stays unknown, because that check may really be
  * met. A `broken` check will never be met, so it satisfies `not:`.
  */
-function notMet(seen: readonly Observation[]): Observation {
-  const { status, reason, hint } = seen[0] ?? notCheckedYetObservation;
+function invertObservation(observations: readonly Observation[]): Observation {
+  const { status, reason, hint } = observations[0] ?? notCheckedYetObservation;
   if (status === 'unknown') return unknown(reason, hint);
   return status === 'met' ? unmet(`must not be met, but is: ${reason}`) : met(`not met, as required: ${reason}`);
 }

@@ -27,7 +27,7 @@ export function describePattern(path: string, count: number | undefined): string
  * The functions with which a `path` or `device` prerequisite checks and watches its path, or all paths that match its
  * `*` pattern.
  */
-interface Paths {
+interface PathChecker {
   readonly look: () => Promise<Observation>;
   /**
    * Calls `watchOne` for each path whose change could alter the result of the check. A path that ends in a `*`
@@ -38,23 +38,23 @@ interface Paths {
 
 type Observe = (path: string) => Promise<Observation>;
 
-export function pathsOf(pattern: string, count: number | undefined, files: Reader, observe: Observe): Paths {
+export function pathsOf(pattern: string, count: number | undefined, files: Reader, observe: Observe): PathChecker {
   const checkOne = (path: string) => observe(path).catch(asUnknown(`${path} cannot be checked`));
   if (count === undefined)
     return { look: () => checkOne(pattern), watchEach: (watchOne, signal) => watchOne(pattern, signal) };
 
-  let follow: ((paths: ReadonlySet<string>) => void) | undefined;
+  let updateWatches: ((paths: ReadonlySet<string>) => void) | undefined;
   const checkAll = async () => {
     const { listed, matches } = await expand(pattern, files);
-    follow?.(new Set([...listed, ...matches]));
-    return tally(pattern, count, await Promise.all(matches.map(checkOne)));
+    updateWatches?.(new Set([...listed, ...matches]));
+    return judgeMatches(pattern, count, await Promise.all(matches.map(checkOne)));
   };
 
   return {
     look: () => checkAll().catch(asUnknown(`${pattern} cannot be checked`)),
     watchEach(watchOne, signal) {
       const watches = new Map<string, AbortController>();
-      follow = paths => {
+      updateWatches = paths => {
         for (const [path, watch] of watches) {
           if (paths.has(path)) continue;
           watches.delete(path);
@@ -69,7 +69,7 @@ export function pathsOf(pattern: string, count: number | undefined, files: Reade
         }
       };
 
-      signal.addEventListener('abort', () => follow?.(new Set()), { once: true });
+      signal.addEventListener('abort', () => updateWatches?.(new Set()), { once: true });
     },
   };
 }
@@ -86,7 +86,7 @@ export async function expand(
       if (!part.includes('*')) return [`${folder}/${part}`];
       listed.push(`${folder}/*`);
       const names = (await files.list(folder || '/')) ?? [];
-      return names.filter(name => fits(part, name)).map(name => `${folder}/${name}`);
+      return names.filter(name => matchesName(part, name)).map(name => `${folder}/${name}`);
     });
     matches = (await Promise.all(below)).flat().sort().slice(0, mostMatches);
   }
@@ -98,7 +98,7 @@ export async function expand(
  * True if the file name matches the pattern. As in a shell, `*` does not match a leading dot. That keeps out the
  * temporary dot names under which udev first creates its links.
  */
-function fits(pattern: string, name: string): boolean {
+function matchesName(pattern: string, name: string): boolean {
   const [first = '', ...middle] = pattern.split('*');
   const last = middle.pop() ?? '';
   if (!name.startsWith(first) || (first === '' && name.startsWith('.'))) return false;
@@ -112,12 +112,16 @@ function fits(pattern: string, name: string): boolean {
   return rest.endsWith(last);
 }
 
-function tally(pattern: string, count: number, seen: readonly Observation[]): Observation {
-  const { met: found = [], unknown: unchecked = [], unmet: wrong = [] } = Object.groupBy(seen, ({ status }) => status);
-  const share = `${pattern}: ${found.length} found, ${count} needed`;
-  if (found.length >= count) return met(share);
+function judgeMatches(pattern: string, count: number, observations: readonly Observation[]): Observation {
+  const {
+    met: found = [],
+    unknown: unchecked = [],
+    unmet: wrong = [],
+  } = Object.groupBy(observations, ({ status }) => status);
+  const summary = `${pattern}: ${found.length} found, ${count} needed`;
+  if (found.length >= count) return met(summary);
   const other = unchecked[0] ?? wrong[0];
-  const reason = other ? `${share}; ${other.reason}` : share;
+  const reason = other ? `${summary}; ${other.reason}` : summary;
   const mayBeMet = found.length + unchecked.length >= count;
   return mayBeMet ? unknown(reason, other?.hint) : unmet(reason, other?.hint);
 }

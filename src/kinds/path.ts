@@ -14,9 +14,9 @@ import { absolutePath, containsField, matches, oneOf, optional, shorten, withRul
 import { countField, describePattern, needsPattern, pathsOf, type Reader } from './path-pattern.ts';
 
 /** muster reads at most this many bytes of a file for `contains`. */
-const mostRead = 1024 * 1024;
+const maxReadBytes = 1024 * 1024;
 /** A disk or network file system may be silent this long before muster reports that it does not answer. */
-const patience: Milliseconds = 5000;
+const stallTimeoutMs: Milliseconds = 5000;
 export const hangingPathHint = 'its disk or network file system hangs; see: findmnt; journalctl -k';
 
 const fileType = oneOf(['file', 'directory', 'socket', 'fifo', 'block', 'character']);
@@ -52,32 +52,37 @@ export const pathKind = eventKind({
     absent
       ? [`${path} does not exist`, unmet(`${path} still exists (${type})`)]
       : [`${path} exists (${type})`, unmet(`${path} does not exist`)],
-  condition: pathCondition,
+  condition: createPathCondition,
 });
 
-function pathCondition(settings: Settings, { files, clock }: Ports): Condition {
+function createPathCondition(settings: Settings, { files, clock }: Ports): Condition {
   /** The check that still hangs, as on a dead NFS server. A second one would only wait behind it. */
   let hanging: Promise<Observation> | undefined;
-  let check: OneAtATime | undefined;
+  let recheck: OneAtATime | undefined;
   let answeredAt: Milliseconds = -Infinity;
-  const reader = notifyingReader(files, () => (answeredAt = clock.now()));
+  const reader = createNotifyingReader(files, () => (answeredAt = clock.now()));
   const paths = pathsOf(settings.path, settings.count, reader, path => observe(path, settings, reader));
 
-  const look = async (signal: AbortSignal): Promise<Observation> => {
+  const checkOnce = async (signal: AbortSignal): Promise<Observation> => {
     const checking = hanging ?? paths.look();
-    const seen = await unlessStalled(checking, { limit: patience, progressAt: () => answeredAt }, clock, signal);
-    if (seen !== timedOut) return seen;
+    const observation = await unlessStalled(
+      checking,
+      { limit: stallTimeoutMs, progressAt: () => answeredAt },
+      clock,
+      signal,
+    );
+    if (observation !== timedOut) return observation;
 
     hanging ??= checking.finally(() => {
       hanging = undefined;
-      check?.();
+      recheck?.();
     });
 
-    return unknown(`${settings.path} did not answer within ${formatDuration(patience)}`, hangingPathHint);
+    return unknown(`${settings.path} did not answer within ${formatDuration(stallTimeoutMs)}`, hangingPathHint);
   };
 
   return {
-    look,
+    look: checkOnce,
     watch(report, signal) {
       let isFirst = true;
       const checkUnlessHanging = () => {
@@ -85,20 +90,20 @@ function pathCondition(settings: Settings, { files, clock }: Ports): Condition {
         // hang. A new check follows when the hanging one returns.
         if (hanging && !isFirst) return Promise.resolve(undefined);
         isFirst = false;
-        return look(signal);
+        return checkOnce(signal);
       };
 
       const needsRetry = ({ status }: Observation) => status === 'unknown' && !hanging;
       const changed = checker({ look: checkUnlessHanging, report, needsRetry }, clock, signal);
-      check = changed;
+      recheck = changed;
       paths.watchEach((path, until) => files.watch(path, changed, until), signal);
-      check();
+      recheck();
     },
-    catchUp: () => lookAgain(check),
+    catchUp: () => lookAgain(recheck),
   };
 }
 
-function notifyingReader(files: Files, onAnswer: () => void): Reader {
+function createNotifyingReader(files: Files, onAnswer: () => void): Reader {
   const notify = <Answer>(answer: Answer): Answer => {
     onAnswer();
     return answer;
@@ -123,7 +128,7 @@ async function observe(path: string, settings: Settings, files: Reader): Promise
   // Only files are read, because a pipe or a device could block the reader forever.
   if (found !== 'file') return unmet(`${path} is a ${found}, not a file`, 'replace it');
 
-  const text = await files.read(path, mostRead);
+  const text = await files.read(path, maxReadBytes);
   if (text === undefined) return unmet(`${path} does not exist`);
   if (matches(realOf(settings).contains ?? contains, text))
     return met(`${path} exists and matches /${shorten(contains, 40)}/`);

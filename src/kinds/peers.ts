@@ -41,7 +41,7 @@ export const peersKind = polledKind({
   rehearsed: () => ['enough other nodes answered', unmet('too few other nodes answered'), 2 * connectTimeout],
   poll: ({ peers, port }, ports) => ({
     tryTimeout: 15_000,
-    nudges: (again, signal) => watchConf(ports, again, signal),
+    nudges: (recheck, signal) => watchConf(ports, recheck, signal),
     async look(signal) {
       const nodes = await readNodes(ports).catch(asUnknown(`${usualConf} cannot be read`));
       if ('status' in nodes) return nodes;
@@ -69,12 +69,12 @@ async function readNodes({ files }: Ports): Promise<readonly ClusterNode[] | Obs
   if (nodes.length > 0) return nodes;
   // With multicast, corosync.conf of corosync 2 lists no nodes, so muster takes their names from pacemaker's
   // configuration (CIB).
-  const seen = (await readCib(files).catch(logError))?.nodes ?? [];
-  if (seen.length > 0) return seen.map(name => ({ name, names: [name], addresses: [name] }));
+  const cibNodes = (await readCib(files).catch(logError))?.nodes ?? [];
+  if (cibNodes.length > 0) return cibNodes.map(name => ({ name, names: [name], addresses: [name] }));
   return unmet(`${usualConf} lists no nodes`, 'add a `nodelist`, because the nodes in it are the peers');
 }
 
-interface Probe {
+interface PeerProbeResult {
   readonly node: ClusterNode;
   /** The IP addresses of this cluster node, resolved from its `ringX_addr` entries in corosync.conf. */
   readonly addresses: readonly string[];
@@ -91,7 +91,7 @@ export async function probe(
   { port, limit }: { readonly port: number; readonly limit?: Milliseconds },
   ports: Ports,
   signal: AbortSignal,
-): Promise<Probe> {
+): Promise<PeerProbeResult> {
   const resolve = (name: string) => addressesOf(name, limit ?? nameTimeout, ports, signal);
   const addresses = [...new Set((await Promise.all(node.addresses.map(resolve))).flat())];
   const connect = (host: string) => ports.network.connect({ host, port }, limit ?? connectTimeout, signal);
@@ -105,7 +105,7 @@ export async function probe(
   return { node, addresses, answers: statuses.includes('met'), withoutPing: statuses.includes('broken') };
 }
 
-function judgePeers(wanted: number, others: readonly Probe[]): Observation {
+function judgePeers(wanted: number, others: readonly PeerProbeResult[]): Observation {
   if (wanted === 0) return met(`${usualConf} has no other node`);
   const all = count(others.length, 'other node');
   if (wanted > others.length) {
@@ -113,15 +113,15 @@ function judgePeers(wanted: number, others: readonly Probe[]): Observation {
     return unmet(reason, 'correct `peers`, or add the nodes to the cluster');
   }
 
-  const there = others.filter(({ answers }) => answers).map(({ node }) => node.name);
-  const share = `${there.length} of ${all} answered`;
-  if (there.length >= wanted) return met(`${share}: ${shortList(there, mostNamed)}`);
+  const answering = others.filter(({ answers }) => answers).map(({ node }) => node.name);
+  const summary = `${answering.length} of ${all} answered`;
+  if (answering.length >= wanted) return met(`${summary}: ${shortList(answering, mostNamed)}`);
 
   const missing = others.filter(({ answers }) => !answers);
   const names = missing.map(
     ({ node, addresses }) => `${node.name} (${addresses.join(', ') || 'name does not resolve'})`,
   );
-  const reason = `${share}, ${wanted} needed; no answer from ${shortList(names, mostNamed)}`;
+  const reason = `${summary}, ${wanted} needed; no answer from ${shortList(names, mostNamed)}`;
   if (!missing.some(({ withoutPing }) => withoutPing)) return unmet(reason);
   return unmet(reason, `muster tried only TCP, because ping is missing; ${installHints.ping}`);
 }

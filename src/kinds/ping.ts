@@ -62,19 +62,19 @@ const pingErrors: readonly (readonly [RegExp, string, NetworkReasonCode])[] = [
 ];
 
 /**
- * Sends one ICMP echo with the `ping` of iputils, and waits up to `limit` for the reply, or 2 s without it. The result
+ * Sends one ICMP echo with the `ping` of iputils, and waits up to `timeoutMs` for the reply, or 2 s without it. The result
  * is `broken` if `ping` is not installed. Rejects only on abort.
  */
 export async function echo(
   ports: Ports,
   host: string,
   signal: AbortSignal,
-  limit?: Milliseconds,
+  timeoutMs?: Milliseconds,
 ): Promise<Observation> {
   // Older versions of `ping` accept whole seconds only.
-  const wait = limit === undefined ? waitSeconds : Math.ceil(limit / 1000);
+  const wait = timeoutMs === undefined ? waitSeconds : Math.ceil(timeoutMs / 1000);
   const argv = ['ping', '-n', '-c', '1', '-W', String(wait), host];
-  const result = await ports.commands.run(argv, { timeout: limit ?? echoTimeout, signal, outside: true });
+  const result = await ports.commands.run(argv, { timeout: timeoutMs ?? echoTimeout, signal, outside: true });
   const { exitCode, spawnError, stdout, stderr } = result;
   if (exitCode === 0) return met(`${host} answers`);
   if (spawnError === 'ENOENT') return broken('ping is not installed', installHints.ping);

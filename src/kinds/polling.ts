@@ -22,7 +22,7 @@ interface Poll {
    * Subscribes to events, such as a change of corosync.conf, and calls `again` to run the next check without the pause.
    * Only some polled prerequisites have such events.
    */
-  readonly nudges?: (again: () => void, signal: AbortSignal) => void;
+  readonly nudges?: (recheck: () => void, signal: AbortSignal) => void;
 }
 
 interface PolledKind<Settings> extends Omit<Kind<Settings>, 'polled' | 'condition'> {
@@ -41,12 +41,12 @@ export function polledKind<Settings>({ poll, ...kind }: PolledKind<Settings>): K
  * An event, such as an edit of corosync.conf, makes muster check a prerequisite again before it starts a service.
  * muster waits for at most this many such checks, so that constant events cannot block the start.
  */
-const mostRounds = 5;
+const maxCatchUpRounds = 5;
 /**
  * muster abandons a polled check this long after its `tryTimeout`, so that the check can first report the timeout in
  * its own words.
  */
-const grace = 1000;
+const graceMs = 1000;
 
 export function pollingCondition(poll: Poll, polling: Polling, ports: Ports): Condition {
   const freshFor = poll.whenMet ?? polling.every;
@@ -54,23 +54,23 @@ export function pollingCondition(poll: Poll, polling: Polling, ports: Ports): Co
    * Resolves when muster has checked the prerequisite again after the latest event, such as a change of corosync.conf,
    * and has reported the result.
    */
-  let answer = Promise.resolve(undefined);
+  let latestRecheck = Promise.resolve(undefined);
 
   async function watch(report: Observer, signal: AbortSignal): Promise<void> {
-    const plan = () => ({ nudge: new AbortController(), reported: Promise.withResolvers<undefined>() });
-    let next = plan();
+    const planPoll = () => ({ nudge: new AbortController(), reported: Promise.withResolvers<undefined>() });
+    let next = planPoll();
 
     // If an event arrives while a check runs, another check must follow, because the running one may have seen the old
     // state.
     poll.nudges?.(() => {
-      answer = next.reported.promise;
+      latestRecheck = next.reported.promise;
       next.nudge.abort();
     }, signal);
 
-    for (let tries = 0; !signal.aborted;) {
+    for (let pollCount = 0; !signal.aborted;) {
       const { reported } = next;
-      next = plan();
-      const observation = await boundedCheck(poll, ports, signal);
+      next = planPoll();
+      const observation = await checkWithTimeout(poll, ports, signal);
       report(observation);
       reported.resolve(undefined);
 
@@ -78,9 +78,9 @@ export function pollingCondition(poll: Poll, polling: Polling, ports: Ports): Co
       const isMet = observation.status === 'met';
       const wake = AbortSignal.any([signal, next.nudge.signal]);
       await ports.clock
-        .sleep(isMet ? freshFor : delayAfter(tries, polling, ports.random), wake)
+        .sleep(isMet ? freshFor : delayAfter(pollCount, polling, ports.random), wake)
         .catch(ignoreAbort(wake));
-      tries = isMet || wake.aborted ? 0 : tries + 1;
+      pollCount = isMet || wake.aborted ? 0 : pollCount + 1;
     }
   }
 
@@ -89,37 +89,39 @@ export function pollingCondition(poll: Poll, polling: Polling, ports: Ports): Co
    */
   async function catchUp(): Promise<void> {
     let awaited: Promise<undefined> | undefined;
-    for (let round = 0; round < mostRounds && awaited !== answer; round += 1) {
-      awaited = answer;
+    for (let round = 0; round < maxCatchUpRounds && awaited !== latestRecheck; round += 1) {
+      awaited = latestRecheck;
       await awaited;
     }
   }
 
   return {
-    look: signal => boundedCheck(poll, ports, signal),
+    look: signal => checkWithTimeout(poll, ports, signal),
     watch: (report, signal) => void watch(report, signal).catch(ignoreAbort(signal)),
     freshFor,
     catchUp: poll.nudges && catchUp,
   };
 }
 
-/** Returns the pause after try number `tries` (from 0). Jitter only shortens it, so `every` is the longest pause. */
-export function delayAfter(tries: number, polling: Polling, random: () => number): Milliseconds {
-  const delay = Math.min(polling.every, polling.initial * polling.factor ** tries);
+/** Returns the pause after try number `pollCount` (from 0). Jitter only shortens it, so `every` is the longest pause. */
+export function delayAfter(pollCount: number, polling: Polling, random: () => number): Milliseconds {
+  const delay = Math.min(polling.every, polling.initial * polling.factor ** pollCount);
   return polling.jitter ? delay * (1 - random() / 4) : delay;
 }
 
-async function boundedCheck(poll: Poll, ports: Ports, signal: AbortSignal): Promise<Observation> {
+async function checkWithTimeout(poll: Poll, ports: Ports, signal: AbortSignal): Promise<Observation> {
   const finished = new AbortController();
   const ending = AbortSignal.any([signal, finished.signal]);
-  const silent = () => unknown(`no answer within ${formatDuration(poll.tryTimeout)}`);
-  const limit = ports.clock.sleep(poll.tryTimeout + grace, ending).then(silent);
+  const describeTimeout = () => unknown(`no answer within ${formatDuration(poll.tryTimeout)}`);
+  const timeout = ports.clock.sleep(poll.tryTimeout + graceMs, ending).then(describeTimeout);
 
   try {
-    const seen = await untilAborted(Promise.race([poll.look(ending), limit]), signal);
-    return seen.hint === undefined ? seen : { ...seen, hint: await forThisNode(seen.hint, ports.files) };
+    const observation = await untilAborted(Promise.race([poll.look(ending), timeout]), signal);
+    return observation.hint === undefined
+      ? observation
+      : { ...observation, hint: await forThisNode(observation.hint, ports.files) };
   } finally {
     finished.abort();
-    limit.catch(logError);
+    timeout.catch(logError);
   }
 }

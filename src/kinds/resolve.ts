@@ -36,7 +36,7 @@ const nameServer = textField({
 });
 
 const recordType = oneOf(['A', 'AAAA', 'CNAME', 'MX', 'NS', 'PTR', 'SRV', 'TXT']);
-const typeOf = (address: string) => (address.includes(':') ? 'AAAA' : 'A');
+const getRecordType = (address: string) => (address.includes(':') ? 'AAAA' : 'A');
 
 const resolveFields = z.strictObject({
   resolve: hostName,
@@ -57,29 +57,29 @@ export const resolveKind = polledKind({
   key: 'resolve',
   metWhen: 'the name resolves; with `to:`, that address is among the answers',
   schema: withRules(resolveFields, ({ to, type }, refuse) => {
-    if (to !== undefined && type !== undefined && type !== typeOf(to)) refuse('to', otherType);
+    if (to !== undefined && type !== undefined && type !== getRecordType(to)) refuse('to', otherType);
   }),
   describe({ resolve, to, server, type }) {
     const record = type ? ` ${type}` : '';
     const target = to === undefined ? '' : ` to ${to}`;
-    return `resolve ${resolve}${record}${target}${serverNote(server)}`;
+    return `resolve ${resolve}${record}${target}${formatServerSuffix(server)}`;
   },
   rehearsed: settings => [
     `${settings.resolve} resolves`,
-    unmet(`${settings.resolve}${serverNote(settings.server)}: the name server does not answer`, nameServers),
+    unmet(`${settings.resolve}${formatServerSuffix(settings.server)}: the name server does not answer`, nameServers),
     settings.tryTimeout ?? resolveTimeout,
   ],
   poll(settings, { network }) {
     const { resolve: name, to, server, tryTimeout = resolveTimeout } = settings;
     // With `server:` and `to:`, muster asks only for the record type of that address (A or AAAA). Some name servers
     // never answer for the other type.
-    const type = settings.type ?? (server !== undefined && to !== undefined ? typeOf(to) : undefined);
+    const type = settings.type ?? (server !== undefined && to !== undefined ? getRecordType(to) : undefined);
     const query = { name, type, server } as const;
     return { tryTimeout, look: async signal => judgeName(settings, await network.resolve(query, tryTimeout, signal)) };
   },
 });
 
-function serverNote(server: string | undefined): string {
+function formatServerSuffix(server: string | undefined): string {
   return server === undefined ? '' : ` (server ${server.replace(/:53$/, '').replace(/^\[(.*)\]$/, '$1')})`;
 }
 
@@ -87,7 +87,7 @@ function judgeName(
   { resolve, to, server, type = 'A' }: z.infer<typeof resolveFields>,
   answer: NameAnswer,
 ): Observation {
-  const name = `${resolve}${serverNote(server)}`;
+  const name = `${resolve}${formatServerSuffix(server)}`;
   if ('reason' in answer) {
     if (server === undefined) return unanswered(name, answer);
     return unmet(`${name}: ${answer.reason}`, undefined, answer.reasonCode);

@@ -33,91 +33,94 @@ export const resourceKind = polledKind({
   describe: ({ resource, anywhere }) => `resource ${resource}${anywhere ? ' anywhere' : ''}`,
   poll({ resource, anywhere }, ports) {
     // Caches pacemaker's name for this node, which does not change while pacemaker runs.
-    let here: string | undefined;
+    let localNode: string | undefined;
 
-    const look = async (signal: AbortSignal): Promise<Observation> => {
+    const checkOnce = async (signal: AbortSignal): Promise<Observation> => {
       const view = await askCrmMon(ports, signal);
       if ('reason' in view) return { ...view, reason: `${resource}: ${view.reason}` };
       if (view.dc === undefined) return unmet(`${resource} is not started, because this node has not found a DC yet`);
-      if (!anywhere) here ??= await askNodeName(ports, signal);
-      if (anywhere || here !== undefined) return judgeResource(resource, view, here);
+      if (!anywhere) localNode ??= await askNodeName(ports, signal);
+      if (anywhere || localNode !== undefined) return judgeResource(resource, view, localNode);
       return unmet(`${resource} cannot be checked, because pacemaker does not say which node this is`);
     };
 
     // The time limit of one check must allow for running crm_mon and then crm_node.
-    return { look, tryTimeout: 20_000 };
+    return { look: checkOnce, tryTimeout: 20_000 };
   },
 });
 
 // The following functions decide whether a cluster resource works, and if not, why. They have no side effects.
 
-type Test = (each: ClusterResource) => boolean;
+type ResourcePredicate = (instance: ClusterResource) => boolean;
 
-const hasNodes: Test = ({ nodes }) => nodes.length > 0;
-const isStarting: Test = ({ role }) => role === 'Starting';
+const hasNodes: ResourcePredicate = ({ nodes }) => nodes.length > 0;
+const isStarting: ResourcePredicate = ({ role }) => role === 'Starting';
 /**
  * True if the resource is on a node and has finished starting. pacemaker already lists a resource as active while its
  * start is still running.
  */
-const works: Test = each => hasNodes(each) && !isStarting(each);
+const isStarted: ResourcePredicate = instance => hasNodes(instance) && !isStarting(instance);
 
-/** Evaluates one resource. `here` is the name of this node in the cluster, or undefined if any node will do. */
-export function judgeResource(name: string, view: CrmView, here: string | undefined): Observation {
+/** Evaluates one resource. `localNode` is the name of this node in the cluster, or undefined if any node will do. */
+export function judgeResource(name: string, view: CrmView, localNode: string | undefined): Observation {
   const isCalled = (id: string) => id === name || withoutNumber(id) === name;
   /** Names a resource in a message: `vip`, or `vip in web` if the check asks for its group or clone `web`. */
-  const titled = ({ id }: ClusterResource) => (isCalled(id) ? name : `${id} in ${name}`);
-  const at = ({ nodes }: ClusterResource) => (nodes.length > 0 ? ` on ${nodes.join(', ')}` : '');
+  const formatTitle = ({ id }: ClusterResource) => (isCalled(id) ? name : `${id} in ${name}`);
+  const formatNodes = ({ nodes }: ClusterResource) => (nodes.length > 0 ? ` on ${nodes.join(', ')}` : '');
 
   const all = view.resources.filter(({ id, partOf }) => [id, ...partOf].some(isCalled));
   if (all.length === 0) return unmet(`the resource ${name} does not exist`, 'list the names: crm_resource --list');
 
-  const isHere = placeOf(view, here);
-  const missing = missingFrom(all, isHere);
+  const isHere = createLocationPredicate(view, localNode);
+  const missing = findMissingInstances(all, isHere);
   // A clone instance that has failed or is blocked on another node does not matter if the one on this node works.
-  const concerns = (each: ClusterResource) => here === undefined || isHere(each);
-  const blocked = all.find(each => each.blocked && (missing.length > 0 || concerns(each)));
+  const isRelevant = (instance: ClusterResource) => localNode === undefined || isHere(instance);
+  const blocked = all.find(instance => instance.blocked && (missing.length > 0 || isRelevant(instance)));
   if (blocked) {
     const hint = `see what failed: crm_mon -1 --failcounts; fix it, then: crm_resource --cleanup --resource ${shellQuote(name)}`;
-    return unmet(`${titled(blocked)} is blocked${at(blocked)}, so pacemaker does nothing more about it`, hint);
+    return unmet(
+      `${formatTitle(blocked)} is blocked${formatNodes(blocked)}, so pacemaker does nothing more about it`,
+      hint,
+    );
   }
 
-  const failed = all.find(each => each.failed && concerns(each));
+  const failed = all.find(instance => instance.failed && isRelevant(instance));
   if (failed) {
     const hint = 'see why: crm_mon -1 --failcounts; journalctl -b -u pacemaker';
-    return unmet(`${titled(failed)} has failed${at(failed)}`, hint);
+    return unmet(`${formatTitle(failed)} has failed${formatNodes(failed)}`, hint);
   }
 
-  const worst = missing.find(each => !hasNodes(each)) ?? missing[0];
+  const worst = missing.find(instance => !hasNodes(instance)) ?? missing[0];
   if (!worst) {
-    const nodes = new Set(all.filter(works).flatMap(each => each.nodes));
-    return met(`${name} is active ${here === undefined ? `on ${[...nodes].join(', ')}` : `here (${here})`}`);
+    const nodes = new Set(all.filter(isStarted).flatMap(instance => instance.nodes));
+    return met(`${name} is active ${localNode === undefined ? `on ${[...nodes].join(', ')}` : `here (${localNode})`}`);
   }
 
-  const title = titled(worst);
+  const title = formatTitle(worst);
   if (worst.disabled)
     return unmet(
       `${title} is stopped, because its target-role is Stopped`,
       `start it: pcs resource enable ${shellQuote(name)}`,
     );
 
-  const elsewhere = hasNodes(worst) && !isHere(worst) ? `${at(worst)}, not here (${here ?? ''})` : '';
+  const elsewhere = hasNodes(worst) && !isHere(worst) ? `${formatNodes(worst)}, not here (${localNode ?? ''})` : '';
   if (isStarting(worst)) return unmet(`${title} is starting${elsewhere}`);
   if (worst.stopping) return unmet(`${title} is stopping`);
   if (elsewhere !== '') return unmet(`${title} is active${elsewhere}`);
 
-  const cause = stopCauseOf(worst, name, here, view);
+  const cause = findStopCause(worst, name, localNode, view);
   return cause ? unmet(`${title} is stopped, because ${cause.reason}`, cause.hint) : unmet(`${title} is stopped`);
 }
 
 /**
- * Returns a predicate: does a resource run on the node `here`, or on any node if `here` is undefined? For a resource
+ * Returns a predicate: does a resource run on the node `localNode`, or on any node if `localNode` is undefined? For a resource
  * inside a bundle, the host of its container counts, because crm_mon shows the bundle's guest node.
  */
-function placeOf({ resources }: CrmView, here: string | undefined): Test {
+function createLocationPredicate({ resources }: CrmView, localNode: string | undefined): ResourcePredicate {
   const replicas = Map.groupBy(resources, ({ replica }) => replica);
   return ({ nodes, replica }) => {
-    const places = replica === undefined ? nodes : (replicas.get(replica) ?? []).flatMap(each => each.nodes);
-    return here === undefined ? places.length > 0 : places.includes(here);
+    const places = replica === undefined ? nodes : (replicas.get(replica) ?? []).flatMap(instance => instance.nodes);
+    return localNode === undefined ? places.length > 0 : places.includes(localNode);
   };
 }
 
@@ -125,20 +128,22 @@ function placeOf({ resources }: CrmView, here: string | undefined): Test {
  * Returns the cluster resources that do not run on the wanted node. For a clone or bundle it picks one instance, from
  * whose state the caller explains the problem.
  */
-function missingFrom(all: readonly ClusterResource[], isHere: Test): readonly ClusterResource[] {
-  const { plain = [], bundled = [] } = Object.groupBy(all, each => (each.replica === undefined ? 'plain' : 'bundled'));
+function findMissingInstances(all: readonly ClusterResource[], isHere: ResourcePredicate): readonly ClusterResource[] {
+  const { plain = [], bundled = [] } = Object.groupBy(all, instance =>
+    instance.replica === undefined ? 'plain' : 'bundled',
+  );
   const missing = [...Map.groupBy(plain, ({ id }) => withoutNumber(id)).values()].flatMap(instances => {
-    if (instances.some(each => works(each) && isHere(each))) return [];
+    if (instances.some(instance => isStarted(instance) && isHere(instance))) return [];
     return instances.find(isStarting) ?? instances.find(hasNodes) ?? instances[0] ?? [];
   });
 
   // A pacemaker bundle counts as running if one of its replicas works, with its container and every resource inside.
   const replicas = [...Map.groupBy(bundled, ({ replica }) => replica).values()];
   const local = replicas.filter(replica => replica.some(isHere));
-  if (local.some(replica => replica.every(works))) return missing;
+  if (local.some(replica => replica.every(isStarted))) return missing;
 
   const replica = local[0] ?? replicas[0] ?? [];
-  return missing.concat(replica.find(each => !works(each)) ?? replica.slice(0, 1));
+  return missing.concat(replica.find(instance => !isStarted(instance)) ?? replica.slice(0, 1));
 }
 
 interface StopCause {
@@ -150,14 +155,14 @@ interface StopCause {
  * Finds out why a resource is stopped. It reports settings such as maintenance mode before failed operations, because
  * those settings prevent a start even after the failure is fixed.
  */
-function stopCauseOf(
+function findStopCause(
   stopped: ClusterResource,
   name: string,
-  here: string | undefined,
+  localNode: string | undefined,
   view: CrmView,
 ): StopCause | undefined {
   const { id, managed, lockedTo } = stopped;
-  const own = view.nodes.find(node => node.name === here);
+  const own = view.nodes.find(node => node.name === localNode);
 
   if (view.stopsAll) return { reason: 'stop-all-resources is set', hint: `end it: ${allowAllResources}` };
   if (view.maintenanceMode)
@@ -167,19 +172,19 @@ function stopCauseOf(
     };
   if (own?.maintenance)
     return {
-      reason: `this node (${here}) is in maintenance`,
+      reason: `this node (${localNode}) is in maintenance`,
       hint: `end the maintenance: pcs node unmaintenance ${shellQuote(own.name)}`,
     };
 
   if (!managed)
     return { reason: 'it is unmanaged', hint: `let the cluster manage it: pcs resource manage ${shellQuote(name)}` };
-  if (lockedTo !== undefined && lockedTo !== here) {
+  if (lockedTo !== undefined && lockedTo !== localNode) {
     const hint = `start ${lockedTo}, or let it run elsewhere: crm_resource --refresh --resource ${shellQuote(name)} --node ${shellQuote(lockedTo)}`;
     return { reason: `it waits for ${lockedTo}, where it ran before that node was shut down (shutdown-lock)`, hint };
   }
 
   const failure = view.failures.findLast(
-    ({ resource, node }) => resource === withoutNumber(id) && (here === undefined || node === here),
+    ({ resource, node }) => resource === withoutNumber(id) && (localNode === undefined || node === localNode),
   );
   if (failure) {
     const detail = failure.reason === '' ? '' : `: ${failure.reason}`;
@@ -189,7 +194,7 @@ function stopCauseOf(
 
   if (!own?.standby) return undefined;
   return {
-    reason: `this node (${here}) is in standby`,
+    reason: `this node (${localNode}) is in standby`,
     hint: `end the standby: pcs node unstandby ${shellQuote(own.name)}`,
   };
 }

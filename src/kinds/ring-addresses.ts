@@ -25,7 +25,7 @@ interface Ring {
  * and corosync would wait for it too.
  */
 const nameTimeout: Milliseconds = 30_000;
-const endsWithout = 'without it, corosync 2 would exit at once; bring the address up, or correct corosync.conf';
+const corosync2Hint = 'without it, corosync 2 would exit at once; bring the address up, or correct corosync.conf';
 
 /** The nodes of corosync.conf that may be this one, each with its rings. */
 interface OwnRings {
@@ -38,7 +38,7 @@ interface OwnRings {
 }
 
 export async function resolveRings(text: string, ports: Ports, signal: AbortSignal): Promise<OwnRings> {
-  const ringOf = async (name: string): Promise<Ring> => ({
+  const resolveRing = async (name: string): Promise<Ring> => ({
     name,
     answers: await addressesOf(name, nameTimeout, ports, signal),
   });
@@ -47,7 +47,9 @@ export async function resolveRings(text: string, ports: Ports, signal: AbortSign
   const named = await nodeByHostname(nodes, ports);
   // If no node in corosync.conf has this host name, every node is a candidate, because corosync then finds its own by a
   // local address.
-  const candidates = await Promise.all((named ? [named] : nodes).map(node => Promise.all(node.addresses.map(ringOf))));
+  const candidates = await Promise.all(
+    (named ? [named] : nodes).map(node => Promise.all(node.addresses.map(resolveRing))),
+  );
   return { text, nodeCount: nodes.length, isNamed: named !== undefined, candidates };
 }
 
@@ -59,19 +61,19 @@ export function describeMissingCarrier(
   links: readonly Link[],
   { nodeCount, candidates }: OwnRings,
 ): string | undefined {
-  const linksOf = (rings: readonly Ring[]): Link[] => {
+  const findLinks = (rings: readonly Ring[]): Link[] => {
     const wanted = rings.flatMap(({ answers }) => answers);
     return links.filter(({ up, addresses }) => up && addresses.some(({ local }) => wanted.includes(local)));
   };
-  const own = candidates.filter(rings => linksOf(rings).length > 0).flat();
+  const own = candidates.filter(rings => findLinks(rings).length > 0).flat();
   if (nodeCount < 2 || own.length === 0 || own.some(({ answers }) => answers.length === 0)) return undefined;
 
-  const ringLinks = linksOf(own);
+  const ringLinks = findLinks(own);
   if (ringLinks.some(({ carrier }) => carrier)) return undefined;
   return `${joinNames(ringLinks.map(({ name }) => name))} ${ringLinks.length === 1 ? 'has' : 'have'} no carrier`;
 }
 
-const diagnosisLimit: Milliseconds = 1500;
+const diagnosisTimeoutMs: Milliseconds = 1500;
 
 /** Reads the node for {@link describeMissingCarrier}. It never rejects, because it only adds to a diagnosis. */
 export async function findMissingCarrier(ports: Ports, signal: AbortSignal): Promise<string | undefined> {
@@ -83,7 +85,7 @@ export async function findMissingCarrier(ports: Ports, signal: AbortSignal): Pro
     return describeMissingCarrier(reading.links, await resolveRings(text, ports, asking.signal));
   };
 
-  const answer = await within(ask(), diagnosisLimit, ports.clock, signal).catch(logError);
+  const answer = await within(ask(), diagnosisTimeoutMs, ports.clock, signal).catch(logError);
   return answer === timedOut ? undefined : answer;
 }
 
@@ -100,21 +102,21 @@ export async function checkRingAddresses(
   const usable = links.flatMap(({ up, addresses }) => (up ? addresses.filter(isUsable) : []));
   if (nodeCount === 0) return checkBindAddresses(usable, text, ports, signal);
 
-  const isHere = (address: string | undefined) => usable.some(({ local }) => local === address);
-  const usual = addressChoice(text, false);
-  if (candidates.some(rings => rings.length > 0 && rings.map(usual).every(isHere))) return undefined;
+  const isLocal = (address: string | undefined) => usable.some(({ local }) => local === address);
+  const pickAsVersion3 = createAddressPicker(text, false);
+  if (candidates.some(rings => rings.length > 0 && rings.map(pickAsVersion3).every(isLocal))) return undefined;
 
   // If no node in corosync.conf has this host name, a ring name that does not resolve may belong to this node. muster
   // then cannot tell which address to expect, so it reports none as missing.
   if (!isNamed && candidates.flat().some(({ answers }) => answers.length === 0)) return undefined;
 
-  const isOld = await isCorosync2(ports, signal);
-  const taken = addressChoice(text, isOld);
-  const own = candidates.find(rings => rings.map(taken).some(isHere));
-  if (own !== undefined && !isOld) return undefined;
+  const isVersion2 = await isCorosync2(ports, signal);
+  const pickAddress = createAddressPicker(text, isVersion2);
+  const own = candidates.find(rings => rings.map(pickAddress).some(isLocal));
+  if (own !== undefined && !isVersion2) return undefined;
 
-  const missing = (own ?? candidates.flat()).filter(ring => !isHere(taken(ring)));
-  const wanted = missing.flatMap(ring => taken(ring) ?? []);
+  const missing = (own ?? candidates.flat()).filter(ring => !isLocal(pickAddress(ring)));
+  const wanted = missing.flatMap(ring => pickAddress(ring) ?? []);
   if (wanted.length === 0) return undefined;
 
   // A cluster of one node may use a loopback ring address such as 127.0.1.1. No interface lists it, but corosync starts
@@ -122,7 +124,7 @@ export async function checkRingAddresses(
   if (nodeCount === 1 && wanted.every(isLoopback)) return undefined;
 
   const shown = missing.map(ring =>
-    canonicalAddress(ring.name) === undefined ? `${ring.name} (${taken(ring) ?? 'does not resolve'})` : ring.name,
+    canonicalAddress(ring.name) === undefined ? `${ring.name} (${pickAddress(ring) ?? 'does not resolve'})` : ring.name,
   );
   const reason =
     isNamed || own
@@ -130,7 +132,11 @@ export async function checkRingAddresses(
       : `no interface has one of the ring addresses in corosync.conf: ${shortList(shown)}`;
   if (wanted.every(isLoopback))
     return unmet(reason, `peers cannot reach a loopback address; ${correctHosts}`, 'ring-loopback');
-  return unmet(reason, ringHint(missing.flatMap(({ answers }) => answers).find(isHere), isOld), 'no-ring-address');
+  return unmet(
+    reason,
+    ringHint(missing.flatMap(({ answers }) => answers).find(isLocal), isVersion2),
+    'no-ring-address',
+  );
 }
 
 /**
@@ -147,17 +153,19 @@ async function checkBindAddresses(
   if (missing.length === 0 || !(await isCorosync2(ports, signal))) return undefined;
 
   const reason = `no interface has an address in the network of bindnetaddr: ${missing.join(' or ')}`;
-  return unmet(reason, endsWithout, 'no-ring-address');
+  return unmet(reason, corosync2Hint, 'no-ring-address');
 }
 
 /**
- * Returns the remedy for a missing ring address. `other` is a local address to which the ring's host name also
+ * Returns the remedy for a missing ring address. `unusedAddress` is a local address to which the ring's host name also
  * resolves, but which corosync does not use.
  */
-export function ringHint(other: string | undefined, isOld: boolean): string {
-  if (other !== undefined)
-    return `the name also resolves to ${other}, which corosync does not use; correct /etc/hosts, or set ip_version in corosync.conf`;
-  return isOld ? endsWithout : 'without it, corosync would start alone; bring the address up, or correct corosync.conf';
+export function ringHint(unusedAddress: string | undefined, isVersion2: boolean): string {
+  if (unusedAddress !== undefined)
+    return `the name also resolves to ${unusedAddress}, which corosync does not use; correct /etc/hosts, or set ip_version in corosync.conf`;
+  return isVersion2
+    ? corosync2Hint
+    : 'without it, corosync would start alone; bring the address up, or correct corosync.conf';
 }
 
 /**
@@ -175,10 +183,10 @@ const familiesByIpVersion: Record<string, number[]> = { ipv4: [4], ipv6: [6], 'i
  * Returns a function that picks one of the addresses to which a ring's host name resolves, as corosync does. It takes
  * the first address of the preferred IP family (`ip_version`), or else of the other allowed family.
  */
-function addressChoice(text: string, isOld: boolean): (ring: Ring) => string | undefined {
+function createAddressPicker(text: string, isVersion2: boolean): (ring: Ring) => string | undefined {
   const totem = confSections(text).filter(({ path }) => path === 'totem');
   const value = (key: string) => totem.map(({ values }) => values.get(key)).findLast(Boolean) ?? '';
-  const defaultFamilies = isOld || value('transport') === 'udp' ? [4] : [6, 4];
+  const defaultFamilies = isVersion2 || value('transport') === 'udp' ? [4] : [6, 4];
   const families = familiesByIpVersion[value('ip_version')] ?? defaultFamilies;
   return ({ answers }) => families.map(family => answers.find(address => familyOf(address) === family)).find(Boolean);
 }

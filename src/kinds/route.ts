@@ -91,9 +91,9 @@ export const routeKind = eventKind({
  * Replaces `route: default` by `0.0.0.0/0`, or by `::/0` if `via:` is an IPv6 address. Only one IP family counts,
  * because an early IPv6 default route would otherwise meet the prerequisite while IPv4 still waits for DHCP.
  */
-function withDefaultPrefix(given: RouteSettings): RouteSettings {
-  if (given.route !== 'default') return given;
-  return { ...given, route: defaultPrefix[given.via ? familyOf(given.via) : 4] };
+function withDefaultPrefix(settings: RouteSettings): RouteSettings {
+  if (settings.route !== 'default') return settings;
+  return { ...settings, route: defaultPrefix[settings.via ? familyOf(settings.via) : 4] };
 }
 
 export function goesThrough(hop: Hop, { via, dev }: Pick<RouteSettings, 'via' | 'dev'>): boolean {
@@ -109,16 +109,16 @@ export function routeName({ route, via, dev, table }: RouteSettings, showsTable 
 
 function judgeRoute(settings: RouteSettings, hops: readonly Hop[]): Observation {
   const { route, table } = settings;
-  const everywhere = hops.filter(hop => hop.route === route);
-  const here = everywhere.filter(hop => hop.table === table);
-  const wanted = here.filter(hop => goesThrough(hop, settings));
-  const usable = wanted.find(hop => forwardsPackets(hop) && downReason(hop) === undefined);
+  const inAllTables = hops.filter(hop => hop.route === route);
+  const inTable = inAllTables.filter(hop => hop.table === table);
+  const wanted = inTable.filter(hop => goesThrough(hop, settings));
+  const usable = wanted.find(hop => forwardsPackets(hop) && describeWhyDown(hop) === undefined);
   if (usable) return met(`the route ${routeName(usable, false)} exists`);
 
   const name = `the route ${routeName(settings)}`;
   const best = wanted.find(forwardsPackets) ?? wanted[0];
-  if (!best) return unmet(`${name} does not exist`, missingRouteHint(route, here, everywhere));
-  if (forwardsPackets(best)) return unmet(`${name} exists, but ${downReason(best) ?? ''}`, checkCarrier);
+  if (!best) return unmet(`${name} does not exist`, buildMissingRouteHint(route, inTable, inAllTables));
+  if (forwardsPackets(best)) return unmet(`${name} exists, but ${describeWhyDown(best) ?? ''}`, checkCarrier);
 
   const hint = 'such a route drops packets on purpose; find out what sets it, and replace it';
   return unmet(`${name} exists, but has the type ${best.type}`, hint);
@@ -132,16 +132,18 @@ function forwardsPackets({ type }: Hop): boolean {
   return type === 'unicast' || type === 'local';
 }
 
-function downReason({ flags, dev = 'its interface' }: Hop): string | undefined {
+function describeWhyDown({ flags, dev = 'its interface' }: Hop): string | undefined {
   if (flags.includes('dead')) return `${dev} is down`;
   if (flags.includes('linkdown')) return `${dev} has no carrier`;
   return flags.includes('unresolved') ? `its gateway cannot be reached over ${dev}` : undefined;
 }
 
-function missingRouteHint(prefix: string, here: readonly Hop[], everywhere: readonly Hop[]): string {
-  const ways = here.map(hop => (forwardsPackets(hop) ? routeName(hop, false) : `${hop.type} ${routeName(hop, false)}`));
+function buildMissingRouteHint(prefix: string, inTable: readonly Hop[], inAllTables: readonly Hop[]): string {
+  const ways = inTable.map(hop =>
+    forwardsPackets(hop) ? routeName(hop, false) : `${hop.type} ${routeName(hop, false)}`,
+  );
   if (ways.length > 0) return `existing routes: ${firstOf(ways, 3)}`;
-  const other = everywhere.find(({ table }) => table !== 'local')?.table;
+  const other = inAllTables.find(({ table }) => table !== 'local')?.table;
   if (other !== undefined) return `the table ${other} has this route; to use it, set \`table: ${other}\``;
   const setters = `${prefix.endsWith('/0') ? 'DHCP, ' : ''}the network configuration or a routing daemon`;
   const command = prefix.includes(':') ? 'ip -6 route' : 'ip route';
@@ -185,10 +187,10 @@ const routeRow = z.extend(hopRow, {
  * muster runs `ip route` separately for IPv4 and IPv6, because the output for a default route without a gateway does
  * not show its family.
  */
-const plainRoutes = { 4: routesOf(4, false), 6: routesOf(6, false) };
-const namedRoutes = { 4: routesOf(4, true), 6: routesOf(6, true) };
+const plainRoutes = { 4: createRouteSource(4, false), 6: createRouteSource(6, false) };
+const namedRoutes = { 4: createRouteSource(4, true), 6: createRouteSource(6, true) };
 
-function routesOf(family: 4 | 6, withNames: boolean): Subject<Hop[]> {
+function createRouteSource(family: 4 | 6, withNames: boolean): Subject<Hop[]> {
   return subject<Hop[]>('routes', (ports, signal) => readRoutes(family, withNames, ports, signal));
 }
 
@@ -202,11 +204,11 @@ export async function readRoutes(
   const [rows, known] = await Promise.all([asking, withNames ? readLinks(ports, signal) : { links: [] }]);
   if ('problem' in rows) return rows;
   const names = new Map('links' in known ? known.links.map(link => [link.name, link.names]) : []);
-  return rows.flatMap(row => hopsOf(row, family, names));
+  return rows.flatMap(row => parseHops(row, family, names));
 }
 
 /** Returns one hop for each gateway of a route that `ip` lists. `names` maps an interface to all its names. */
-function hopsOf(row: z.infer<typeof routeRow>, family: 4 | 6, names: ReadonlyMap<string, readonly string[]>): Hop[] {
+function parseHops(row: z.infer<typeof routeRow>, family: 4 | 6, names: ReadonlyMap<string, readonly string[]>): Hop[] {
   const { dst, table = 'main', type = 'unicast', protocol = 'boot', nexthops = [row] } = row;
   if (dst === undefined) return [];
 

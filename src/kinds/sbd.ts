@@ -22,13 +22,13 @@ export const sbdKind: Kind<{ readonly sbd: 'disks' }> = {
   schema: z.strictObject({ sbd: z.literal('disks', { error: 'must be `disks`' }) }),
   describe: () => 'sbd disks',
   rehearsed: () => ['sbd has its disks', unmet('sbd lacks its disks')],
-  condition(_settings, ports, polling, conditionOf) {
+  condition(_settings, ports, polling, createPart) {
     async function observe(signal: AbortSignal): Promise<Observation> {
       const disks = await disksOf(ports);
-      return judgeDisks(await Promise.all(disks.map(disk => conditionOf(disk).look(signal))));
+      return judgeDisks(await Promise.all(disks.map(disk => createPart(disk).look(signal))));
     }
-    const look = (signal: AbortSignal) => observe(signal).catch(asUnknown('the disks of sbd cannot be checked'));
-    return pollingCondition({ look, tryTimeout: 15_000 }, polling, ports);
+    const checkOnce = (signal: AbortSignal) => observe(signal).catch(asUnknown('the disks of sbd cannot be checked'));
+    return pollingCondition({ look: checkOnce, tryTimeout: 15_000 }, polling, ports);
   },
 };
 
@@ -60,8 +60,8 @@ export function neededOf(disks: number): number {
 function judgeDisks(disks: readonly Observation[]): Observation {
   if (disks.length === 0) return met('sbd uses no disk on this node');
   const missing = disks.filter(({ status }) => status !== 'met');
-  const share = `sbd has ${disks.length - missing.length} of its ${count(disks.length, 'disk')}`;
-  const reason = [share, ...missing.map(disk => disk.reason)].join('; ');
+  const summary = `sbd has ${disks.length - missing.length} of its ${count(disks.length, 'disk')}`;
+  const reason = [summary, ...missing.map(disk => disk.reason)].join('; ');
   if (disks.length - missing.length >= neededOf(disks.length)) return met(reason);
   return { ...unmet(reason), ...withHint(missing[0]?.hint) };
 }

@@ -22,14 +22,14 @@ export type KindKey = keyof typeof list;
  * The JSON schema, the documentation and messages list the kinds of prerequisite in this order. Kinds that are not
  * named here follow at the end.
  */
-const order: readonly (readonly KindKey[])[] = [
+const displayOrder: readonly (readonly KindKey[])[] = [
   ['unit', 'mount', 'device', 'iscsi', 'path', 'space', 'link', 'address', 'route', 'clock'],
   ['tcp', 'unix', 'http', 'resolve', 'ping', 'command', 'dbus'],
   ['peers', 'resource', 'corosync-config', 'sbd'],
   ['all', 'any', 'atLeast', 'not'],
 ];
 
-export const kinds = { ...Object.fromEntries(order.flat().map(key => [key, list[key]])), ...list };
+export const kinds = { ...Object.fromEntries(displayOrder.flat().map(key => [key, list[key]])), ...list };
 
 /**
  * A prerequisite's check as parsed from muster.yaml: its kind, such as `tcp`, and the validated settings of that kind.
@@ -39,25 +39,25 @@ export type ConditionSpec = {
 }[KindKey];
 
 /**
- * Builds the runnable check for a parsed prerequisite. With `instead`, a simulated boot can replace that check, or any
+ * Builds the runnable check for a parsed prerequisite. With `createOverride`, a simulated boot can replace that check, or any
  * nested one, by a fake.
  */
 export function conditionOf(
   spec: ConditionSpec,
   options: CheckOptions,
   ports: Ports,
-  instead?: (part: PartSpec) => Condition | undefined,
+  createOverride?: (part: PartSpec) => Condition | undefined,
 ): Condition {
-  const make = (part: PartSpec, isNegated: boolean): Condition => {
+  const create = (part: PartSpec, isNegated: boolean): Condition => {
     const kind = kindOf(part);
-    const made =
-      instead?.(part) ??
+    const condition =
+      createOverride?.(part) ??
       kind.condition(part.settings, ports, { ...options, isNegated }, inner =>
-        make(inner, isNegated || part.kind === 'not'),
+        create(inner, isNegated || part.kind === 'not'),
       );
-    return isNegated && kind.parts === undefined ? filtered(made, unlessBlind) : made;
+    return isNegated && kind.parts === undefined ? filtered(condition, unlessBlind) : condition;
   };
-  return filtered(make(spec, false), withoutSecrets);
+  return filtered(create(spec, false), redactObservation);
 }
 
 /** Names the prerequisite for a person, in one line: `tcp nas.example.com:2049`. */
@@ -94,12 +94,13 @@ export function kindOf({ kind }: PartSpec): Kind<unknown> {
   return kinds[kind as KindKey];
 }
 
-/** Wraps the check of a prerequisite so that each of its results passes through `filter`. */
-export function filtered(condition: Condition, filter: (seen: Observation) => Observation): Condition {
+/** Wraps the check of a prerequisite so that each of its results passes through `transform`. */
+export function filtered(condition: Condition, transform: (observation: Observation) => Observation): Condition {
   return {
     ...condition,
-    look: async signal => filter(await condition.look(signal)),
-    watch: (report, signal) => condition.watch((seen, checkedAt) => report(filter(seen), checkedAt), signal),
+    look: async signal => transform(await condition.look(signal)),
+    watch: (report, signal) =>
+      condition.watch((observation, checkedAt) => report(transform(observation), checkedAt), signal),
   };
 }
 
@@ -107,10 +108,16 @@ export function filtered(condition: Condition, filter: (seen: Observation) => Ob
  * Turns `unmet` into `unknown` if this node could not even ask, as when its network is unreachable. It applies only
  * inside `not:`, which would otherwise take a local fault as proof that a server is down.
  */
-export function unlessBlind(seen: Observation): Observation {
-  return seen.status === 'unmet' && isBlind(seen.reasonCode) ? { ...seen, status: 'unknown' } : seen;
+export function unlessBlind(observation: Observation): Observation {
+  return observation.status === 'unmet' && isBlind(observation.reasonCode)
+    ? { ...observation, status: 'unknown' }
+    : observation;
 }
 
-function withoutSecrets(seen: Observation): Observation {
-  return { ...seen, reason: redact(seen.reason), ...withHint(seen.hint && redact(seen.hint)) };
+function redactObservation(observation: Observation): Observation {
+  return {
+    ...observation,
+    reason: redact(observation.reason),
+    ...withHint(observation.hint && redact(observation.hint)),
+  };
 }

@@ -42,28 +42,28 @@ export interface UnitContext extends UnitHistory {
 
 export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Condition {
   const { systemd, clock } = ports;
-  const silent = asUnknown(`${unit}: systemd did not answer`);
-  const statesOf = async (names: string[]) => (names.length === 0 ? [] : await systemd.list(names));
+  const onSystemdError = asUnknown(`${unit}: systemd did not answer`);
+  const listStates = async (names: string[]) => (names.length === 0 ? [] : await systemd.list(names));
 
   async function explain(history: UnitHistory, signal: AbortSignal): Promise<UnitObservation> {
     const details = await systemd.details(unit);
-    const seen = await rules.byState(details, history);
-    if (seen) return seen;
+    const result = await rules.byState(details, history);
+    if (result) return result;
 
     const { triggeredBy, upheldBy, requires, bindsTo } = details;
     const [triggers, needed] = await Promise.all([
-      statesOf([...triggeredBy, ...upheldBy]),
-      statesOf([...new Set([...requires, ...bindsTo])].filter(name => /^systemd-fsck@|\.device$/.test(name))),
+      listStates([...triggeredBy, ...upheldBy]),
+      listStates([...new Set([...requires, ...bindsTo])].filter(name => /^systemd-fsck@|\.device$/.test(name))),
     ]);
     const starters = triggers.filter(({ activeState }) => activeState === 'active').map(({ id }) => id);
     const lacking = needed.filter(state => (isDevice(state) ? !isUp(state) : state.activeState === 'failed'));
     const observation = await rules.byDetails(details, { ...history, starters, lacking });
 
     const hasFailed = observation.status !== 'met' && (details.activeState === 'failed' || restartIsDue(details));
-    const words = hasFailed ? await askLastWords(ports, details, signal) : undefined;
-    return words === undefined
+    const lastLogLine = hasFailed ? await askLastWords(ports, details, signal) : undefined;
+    return lastLogLine === undefined
       ? observation
-      : { ...observation, reason: `${observation.reason}; ${logLeads.unit}${words}` };
+      : { ...observation, reason: `${observation.reason}; ${logLeads.unit}${lastLogLine}` };
   }
 
   async function checkOnce(signal: AbortSignal): Promise<Observation> {
@@ -82,14 +82,14 @@ export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Con
       const { expiresAt, dependsOn = [] } = observation;
       report(toObservation(observation));
       if (expiresAt !== undefined)
-        clock.sleep(Math.max(1, expiresAt - clock.now()), signal).then(check, ignoreAbort(signal));
+        clock.sleep(Math.max(1, expiresAt - clock.now()), signal).then(recheck, ignoreAbort(signal));
       for (const other of dependsOn.filter(name => !watchedOthers.has(name))) {
         watchedOthers.add(other);
-        systemd.watch(other, check, signal);
+        systemd.watch(other, recheck, signal);
       }
     }
 
-    function check(): void {
+    function recheck(): void {
       const thisCheck = (latestCheck += 1);
       const byState = latest && rules.byState(latest, history);
       if (byState && !(byState instanceof Promise)) {
@@ -99,23 +99,27 @@ export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Con
 
       // muster retries the request for the unit's details if it fails. A new event comes when systemd is back after an
       // outage, but not after a single lost D-Bus call.
-      const look = () => (byState ?? explain(history, signal)).catch(silent);
-      void askForReason({ look, report: publish, isCurrent: () => thisCheck === latestCheck }, clock, signal);
+      const checkDetails = () => (byState ?? explain(history, signal)).catch(onSystemdError);
+      void askForReason(
+        { look: checkDetails, report: publish, isCurrent: () => thisCheck === latestCheck },
+        clock,
+        signal,
+      );
     }
 
-    const changed = (state: UnitState): void => {
+    const onStateChange = (state: UnitState): void => {
       history = updateHistory(history, latest, state);
       latest = state;
-      check();
+      recheck();
     };
-    systemd.watch(unit, changed, signal);
+    systemd.watch(unit, onStateChange, signal);
   }
 
-  return { look: signal => untilAborted(checkOnce(signal).catch(silent), signal), watch };
+  return { look: signal => untilAborted(checkOnce(signal).catch(onSystemdError), signal), watch };
 }
 
-function toObservation(seen: UnitObservation): Observation {
-  const observation = { ...seen };
+function toObservation(result: UnitObservation): Observation {
+  const observation = { ...result };
   delete observation.expiresAt;
   delete observation.dependsOn;
   return observation;

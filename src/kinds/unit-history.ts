@@ -19,7 +19,11 @@ export function updateHistory(history: UnitHistory, before: UnitState | undefine
   if (state.activeState === 'failed' || restartIsDue(state)) return { ran: false, wasStopped, failures: 'seen' };
 
   const isBeforeStart = before === undefined && state.activeState === 'inactive';
-  return { ran: history.ran || isAtWork(state), wasStopped, failures: isBeforeStart ? 'none' : history.failures };
+  return {
+    ran: history.ran || isRunningExecStart(state),
+    wasStopped,
+    failures: isBeforeStart ? 'none' : history.failures,
+  };
 }
 
 /** True if the unit starts again, or has outlived its job, which was then only a reload. */
@@ -32,7 +36,7 @@ function runsAgain(before: UnitState | undefined, state: UnitState): boolean {
  * True if the unit has reached its ExecStart= command and is still running. ExecCondition= and ExecStartPre= do not
  * count, because systemd may still skip the unit at that stage.
  */
-function isAtWork({ activeState, subState }: UnitState): boolean {
+function isRunningExecStart({ activeState, subState }: UnitState): boolean {
   if (activeState === 'activating') return /^start(-post)?$/.test(subState);
   return activeState === 'active' && subState === 'running';
 }

@@ -76,15 +76,15 @@ export const unitKind = eventKind({
     const isInOperation = state === 'active' && isNegated !== true;
     const conditionWith = (rules: UnitRules): Condition =>
       unitCondition(unit, isInOperation ? withServiceRules(rules, ports, run) : rules, ports);
-    const beforeStart = unitRules(state, true);
+    const beforeStart = createUnitRules(state, true);
     const toStart: UnitToStart = { unit, look: signal => unitCondition(unit, beforeStart, ports).look(signal) };
 
     if (start !== true) {
-      const condition = conditionWith(unitRules(state));
+      const condition = conditionWith(createUnitRules(state));
       return run ? withFirstStart(condition, toStart, run) : condition;
     }
-    const afterStart = startedByMuster(unitRules(state));
-    const condition = conditionWith(startsAgain ? startedAgain(afterStart) : afterStart);
+    const afterStart = withManualStartHint(createUnitRules(state));
+    const condition = conditionWith(startsAgain ? withRestartByMuster(afterStart) : afterStart);
     return { ...condition, look: signal => conditionWith(beforeStart).look(signal), starts: [toStart] };
   },
 });
@@ -93,14 +93,14 @@ export const unitKind = eventKind({
 function withServiceRules(rules: UnitRules, ports: Ports, run: WaitingRun | undefined): UnitRules {
   return {
     byState(state, history) {
-      const seen = rules.byState(state, history);
-      if (seen === undefined || !mayHaveCrashed(state, history)) return seen;
-      return checkUptime(state.name, history, ports).then(tooYoung => tooYoung ?? seen);
+      const observation = rules.byState(state, history);
+      if (observation === undefined || !mayHaveCrashed(state, history)) return observation;
+      return checkUptime(state.name, history, ports).then(recentCrash => recentCrash ?? observation);
     },
     async byDetails(details, context) {
-      const seen = await rules.byDetails(details, context);
-      if (seen.status !== 'unmet') return seen;
-      return (await judgeIdleService(details, context, ports, run)) ?? seen;
+      const observation = await rules.byDetails(details, context);
+      if (observation.status !== 'unmet') return observation;
+      return (await judgeIdleService(details, context, ports, run)) ?? observation;
     },
   };
 }
@@ -109,9 +109,9 @@ function withServiceRules(rules: UnitRules, ports: Ports, run: WaitingRun | unde
 function withFirstStart(condition: Condition, toStart: UnitToStart, run: WaitingRun): Condition {
   let isRequested = false;
   const watch: Condition['watch'] = (report, signal) =>
-    condition.watch(seen => {
-      report(seen);
-      if (seen.reasonCode !== 'awaits-client' || isRequested) return;
+    condition.watch(observation => {
+      report(observation);
+      if (observation.reasonCode !== 'awaits-client' || isRequested) return;
       isRequested = true;
       run.startOnce(toStart);
     }, signal);
@@ -121,25 +121,25 @@ function withFirstStart(condition: Condition, toStart: UnitToStart, run: Waiting
 // The following functions say what the state of a unit means for `unit:`. They have no side effects.
 
 /**
- * Returns the functions that judge a unit against the `state:` of its prerequisite. `yetToStart` is true if muster will
+ * Returns the functions that judge a unit against the `state:` of its prerequisite. `isStartPending` is true if muster will
  * start the unit, but has not done so yet.
  */
-function unitRules(wanted: WantedState, yetToStart = false): UnitRules {
-  if (wanted === 'inactive') return { byState: idleByState, byDetails: idleNow };
+function createUnitRules(wanted: WantedState, isStartPending = false): UnitRules {
+  if (wanted === 'inactive') return { byState: judgeInactiveByState, byDetails: observeInactive };
   return {
     byState(state) {
-      if (!isUp(state)) return notUpByState(state);
+      if (!isUp(state)) return judgeDownState(state);
       if (wanted === 'active' || state.subState === 'exited') return met(`${state.name} is ${stateOf(state)}`);
       return unmet(`${state.name} is still running`);
     },
     byDetails(details, context) {
       const { name, loadState } = details;
-      const unusable = notLoaded(details);
+      const unusable = judgeLoadFailure(details);
       if (unusable) return unusable;
       if (hasFinished(details, context, wanted)) return met(`${name} has finished successfully`);
 
       // muster has yet to start this unit, so an earlier failure makes the prerequisite only unmet, not broken.
-      if (yetToStart && !details.refuseManualStart && loadState === 'loaded' && isInactive(details))
+      if (isStartPending && !details.refuseManualStart && loadState === 'loaded' && isInactive(details))
         return unmet(`${name} ${whyServiceDown(details).fact}`, 'muster starts it in the next run');
       return explainDown(details, context.starters);
     },
@@ -147,13 +147,13 @@ function unitRules(wanted: WantedState, yetToStart = false): UnitRules {
 }
 
 /** Keeps muster from advising `start: true` for an entry that has it. */
-function startedByMuster(rules: UnitRules): UnitRules {
+function withManualStartHint(rules: UnitRules): UnitRules {
   return {
     ...rules,
     async byDetails(details, context) {
-      const seen = await rules.byDetails(details, context);
-      if (seen.reasonCode !== 'not-started' || details.refuseManualStart) return seen;
-      return { ...seen, hint: `to start it: systemctl start ${shellQuote(details.name)}` };
+      const observation = await rules.byDetails(details, context);
+      if (observation.reasonCode !== 'not-started' || details.refuseManualStart) return observation;
+      return { ...observation, hint: `to start it: systemctl start ${shellQuote(details.name)}` };
     },
   };
 }
@@ -162,27 +162,28 @@ function startedByMuster(rules: UnitRules): UnitRules {
  * Changes how a unit is judged if muster restarts it after each failure (`start: true` at boot). A failed unit is then
  * unmet and not broken, and the message says that muster starts it again.
  */
-function startedAgain(rules: UnitRules): UnitRules {
+function withRestartByMuster(rules: UnitRules): UnitRules {
   return {
     ...rules,
     byDetails(details, context) {
-      const seen = rules.byDetails(details, context);
-      if (details.loadState !== 'loaded' || details.activeState !== 'failed' || restartIsDue(details)) return seen;
+      const observation = rules.byDetails(details, context);
+      if (details.loadState !== 'loaded' || details.activeState !== 'failed' || restartIsDue(details))
+        return observation;
       const { fact, remedy } = whyServiceDown(details);
       return unmet(`${details.name} ${fact}, and muster starts it again`, remedy, 'started-again');
     },
   };
 }
 
-function notUpByState(state: UnitState): Observation | undefined {
+function judgeDownState(state: UnitState): Observation | undefined {
   const { name, activeState, loadState, subState } = state;
-  if (loadState === 'not-found') return notFound(state);
+  if (loadState === 'not-found') return judgeMissingUnit(state);
 
   // Returning undefined makes muster fetch the unit's full properties, because only they say what is wrong with the
   // unit file.
   if (loadState === 'bad-setting' || loadState === 'error') return undefined;
 
-  const unusable = notLoaded(state);
+  const unusable = judgeLoadFailure(state);
   if (unusable) return unusable;
 
   // If systemd is about to restart the unit, muster fetches its full properties to report why it failed.
@@ -205,7 +206,7 @@ export function seeJobsBefore(unit: string): string {
  * Pairs of unit names that Red Hat and Debian use for the same daemon. If a unit does not exist, the hint suggests its
  * other name.
  */
-const twins = [
+const distributionAliases = [
   ['chronyd', 'chrony'],
   ['ntpd', 'ntpsec'],
   ['iscsi', 'open-iscsi'],
@@ -214,16 +215,16 @@ const twins = [
   ['sshd', 'ssh'],
 ].map(names => names.map(name => `${name}.service`));
 
-function notFound(state: UnitState): Observation | undefined {
+function judgeMissingUnit(state: UnitState): Observation | undefined {
   const { name } = state;
   // Mount, swap, scope and device units can appear later without a unit file, so a missing one is unmet and not broken.
   if (['mount', 'swap', 'scope', 'device'].includes(unitType(name) ?? ''))
     return unmet(`${name} does not exist`, 'no unit file creates it, so it exists only once something creates it');
-  const twin = twins.find(names => names.includes(name))?.find(other => other !== name);
-  return notLoaded(state, twin && `some distributions call it ${twin}; `);
+  const alias = distributionAliases.find(names => names.includes(name))?.find(other => other !== name);
+  return judgeLoadFailure(state, alias && `some distributions call it ${alias}; `);
 }
 
-function notLoaded(unit: UnitState & { readonly loadError?: string }, alias = ''): Observation | undefined {
+function judgeLoadFailure(unit: UnitState & { readonly loadError?: string }, alias = ''): Observation | undefined {
   const problem = whyNotLoaded(unit.name, unit);
   return problem && broken(`${unit.name} ${problem.fact}`, alias + problem.remedy);
 }
@@ -252,10 +253,10 @@ function explainDown(details: UnitDetails, starterUnits: readonly string[]): Obs
   if (skipped) return unmet(`${name} ${skipped.fact}`, skipped.remedy);
   if (details.service?.result === 'exec-condition') return unmet(`${name} ${fact}`, remedy);
   if (starters !== '') return unmet(`${name} is inactive, and ${starters} will start it`);
-  return unmet(`${name} is inactive`, howToStart(details), 'not-started');
+  return unmet(`${name} is inactive`, buildStartHint(details), 'not-started');
 }
 
-function howToStart({ name, unitFileState, refuseManualStart }: UnitDetails): string {
+function buildStartHint({ name, unitFileState, refuseManualStart }: UnitDetails): string {
   if (refuseManualStart) return toPullIn(name);
   const start = `systemctl start ${shellQuote(name)}`;
   if (unitFileState.startsWith('enabled'))
@@ -265,7 +266,7 @@ function howToStart({ name, unitFileState, refuseManualStart }: UnitDetails): st
   return `no other unit starts it, so start it now: ${start}; at each boot${enable}add \`start: true\` to its prerequisite`;
 }
 
-function idleByState(state: UnitState): Observation | undefined {
+function judgeInactiveByState(state: UnitState): Observation | undefined {
   const { name, activeState } = state;
   if (isUp(state)) {
     if (state.job?.type === 'stop') return unmet(`${name} is active, and its stop is queued`);
@@ -282,9 +283,9 @@ function idleByState(state: UnitState): Observation | undefined {
 
   // systemd 252 shows a service as failed or inactive for an instant before it restarts it. So muster asks for the
   // service's full properties before it believes that, because by then systemd has decided.
-  return unitType(state.id) === 'service' ? undefined : idleNow(state);
+  return unitType(state.id) === 'service' ? undefined : observeInactive(state);
 }
 
-function idleNow({ name, activeState }: UnitState): Observation {
+function observeInactive({ name, activeState }: UnitState): Observation {
   return met(`${name} does not run (${activeState})`);
 }

@@ -8,15 +8,15 @@ import { hangingPathHint } from './path.ts';
 import { polledKind } from './polling.ts';
 
 /** The kernel has room for this many bytes of a socket path, without the NUL at the end. */
-const longestPath = 107;
-const isTooLong = (text: string) => new TextEncoder().encode(simplifyPath(text)).length > longestPath;
+const maxPathBytes = 107;
+const isTooLong = (text: string) => new TextEncoder().encode(simplifyPath(text)).length > maxPathBytes;
 
 const socketPath = absolutePath('/run/postgresql/.s.PGSQL.5432', {
   error: 'must be the path of a socket, such as `/run/postgresql/.s.PGSQL.5432`',
   read: text => (isTooLong(text) ? undefined : simplifyPath(text)),
   explain(text, shown) {
     if (text.startsWith('@')) return `\`${shown}\` is an abstract socket: only sockets with a path can be asked`;
-    if (isTooLong(text)) return `\`${shown}…\` is longer than the path of a socket can be (${longestPath} bytes)`;
+    if (isTooLong(text)) return `\`${shown}…\` is longer than the path of a socket can be (${maxPathBytes} bytes)`;
     return undefined;
   },
 });

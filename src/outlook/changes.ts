@@ -5,7 +5,7 @@ import type { Clock, Files } from '../ports.ts';
  * The search for changed configuration files descends at most this many folder levels. That is enough for the deepest
  * ones, the node records of open-iscsi.
  */
-const deepest = 3;
+const maxDepth = 3;
 
 /**
  * Returns when a file, or anything in a folder, was last changed or removed, on the wall clock. Returns 0 if the path
@@ -17,7 +17,7 @@ export async function lastChangeOf(
   depth = 0,
 ): Promise<Milliseconds> {
   const entry = await files.entry(path);
-  if (entry?.type !== 'directory' || depth === deepest) return entry?.changedAt ?? 0;
+  if (entry?.type !== 'directory' || depth === maxDepth) return entry?.changedAt ?? 0;
   const names = (await files.list(path)) ?? [];
   const below = await Promise.all(names.map(name => lastChangeOf(`${path}/${name}`, files, depth + 1)));
   return Math.max(entry.changedAt, ...below);
@@ -28,14 +28,14 @@ export function wallTimeOf(sinceBoot: Milliseconds, clock: Clock): Milliseconds 
   return clock.wallTime().getTime() - (clock.now() - sinceBoot);
 }
 
-const isBackup = /(~|\.(bak|old|orig|swp|dpkg-\w+|rpm(new|save)))$|^\./;
+const backupName = /(~|\.(bak|old|orig|swp|dpkg-\w+|rpm(new|save)))$|^\./;
 
 /** Lists the files and links at or under these paths, without backups and without the scripts that wicked brings. */
 export async function filesBelow(paths: readonly string[], files: Pick<Files, 'entry' | 'list'>): Promise<string[]> {
   const listing = paths.map(async path => {
     const entry = await files.entry(path);
     if (entry?.type !== 'directory') return entry ? [path] : [];
-    const names = ((await files.list(path)) ?? []).filter(name => !isBackup.test(name) && name !== 'scripts');
+    const names = ((await files.list(path)) ?? []).filter(name => !backupName.test(name) && name !== 'scripts');
     return filesBelow(
       names.map(name => `${path}/${name}`),
       files,

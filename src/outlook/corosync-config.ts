@@ -25,8 +25,8 @@ import {
 import type { Asker } from './owners.ts';
 
 export async function forecastCorosyncConfig(node: RunningNode, forecastPart: PartForecaster): Promise<Outlook> {
-  const refusal = await refusalOutlook(node);
-  const forecast = refusal ?? (await ringOutlook(node, forecastPart));
+  const refusal = await forecastConfigError(node);
+  const forecast = refusal ?? (await forecastRingAddress(node, forecastPart));
   return unlessLost(forecast, 'harmless');
 }
 
@@ -54,7 +54,7 @@ async function testDaily(node: RunningNode): Promise<Tested> {
 }
 
 /** Says why corosync would refuse corosync.conf at the next boot. Returns undefined if corosync would accept it. */
-async function refusalOutlook(node: RunningNode): Promise<Outlook | undefined> {
+async function forecastConfigError(node: RunningNode): Promise<Outlook | undefined> {
   const { ports, signal } = node;
   const { status, reason, hint = '', isUnproved, missingFolder } = await testDaily(node);
   if (status === 'met') return undefined;
@@ -69,20 +69,23 @@ async function refusalOutlook(node: RunningNode): Promise<Outlook | undefined> {
 }
 
 /** Predicts whether this node has a ring address after a reboot. One ring is enough. */
-async function ringOutlook(node: RunningNode, forecastPart: PartForecaster): Promise<Outlook> {
+async function forecastRingAddress(node: RunningNode, forecastPart: PartForecaster): Promise<Outlook> {
   const { ports, signal } = node;
   const text = (await ports.files.read(await corosyncConfPath(ports.files))) ?? '';
   const nodes = clusterNodes(text);
-  const here = (await linksNow(node)).flatMap(({ addresses }) => addresses);
-  const isHere = (address: string | undefined) => here.some(({ local }) => local === address);
+  const localAddresses = (await linksNow(node)).flatMap(({ addresses }) => addresses);
+  const isLocal = (address: string | undefined) => localAddresses.some(({ local }) => local === address);
   const own =
-    (await nodeByHostname(nodes, ports)) ?? nodes.find(({ addresses }) => addresses.map(canonicalAddress).some(isHere));
+    (await nodeByHostname(nodes, ports)) ??
+    nodes.find(({ addresses }) => addresses.map(canonicalAddress).some(isLocal));
 
   const answers = await Promise.all((own?.addresses ?? []).map(name => addressesOf(name, briefLimit, ports, signal)));
-  const listed = answers.flatMap(each => each.find(isHere) ?? each[0] ?? []);
+  const listed = answers.flatMap(addresses => addresses.find(isLocal) ?? addresses[0] ?? []);
   // If corosync.conf has no nodelist, corosync 2 uses as ring address the local address in the network of each
   // `bindnetaddr`.
-  const bound = bindNetworks(text).flatMap(network => here.find(address => isInNetwork(address, network))?.local ?? []);
+  const bound = bindNetworks(text).flatMap(
+    network => localAddresses.find(address => isInNetwork(address, network))?.local ?? [],
+  );
   const rings = nodes.length > 0 ? listed : bound;
 
   if (rings.length === 0) return notKnown('muster cannot tell which ring address is that of this node');

@@ -61,12 +61,12 @@ export async function cachedDaily<Answer>(
     answer === undefined || answer === null
       ? { wasAlarm: earlier?.wasAlarm ?? false, timeouts: earlierTimeouts + 1 }
       : { wasAlarm: isAlarm(answer), timeouts: 0 };
-  const entry: Entry<Answer> = { ...state, digest, answer, expiresAt: clock.now() + lifetimeOf(state) };
+  const entry: Entry<Answer> = { ...state, digest, answer, expiresAt: clock.now() + computeLifetime(state) };
   await files.write(path, JSON.stringify(entry), 0o600).catch(logError);
   return answer;
 }
 
-function lifetimeOf({ wasAlarm, timeouts }: Pick<Entry<unknown>, 'wasAlarm' | 'timeouts'>): Milliseconds {
+function computeLifetime({ wasAlarm, timeouts }: Pick<Entry<unknown>, 'wasAlarm' | 'timeouts'>): Milliseconds {
   if (timeouts === 0) return wasAlarm ? 0 : day;
   const delay = retryDelays[timeouts - 1] ?? day;
   return wasAlarm ? Math.min(delay, maxDelayAfterAlarm) : delay;

@@ -22,7 +22,7 @@ import { startsAtBoot } from './units.ts';
  * These paths configure what sets up block devices at boot, such as LVM, RAID or encryption. If one has changed, the
  * last boot no longer proves that a device comes back.
  */
-const settings = [
+const deviceConfigPaths = [
   unitFolder,
   '/etc/crypttab',
   '/etc/lvm/lvm.conf',
@@ -35,24 +35,24 @@ const settings = [
 export async function deviceOutlook(path: string, node: RunningNode): Promise<Outlook> {
   const real = await node.ports.files.realPath(path);
   if (real === undefined) return notKnown(`${path} does not exist`);
-  return kernelDeviceOutlook(basename(real), path, node);
+  return forecastKernelDevice(basename(real), path, node);
 }
 
 /**
  * Predicts whether the block device with the kernel name `name`, such as `dm-3`, exists after a reboot. `path` is the
  * device that the node needs: either the same one, or one stacked on it, such as a logical volume.
  */
-async function kernelDeviceOutlook(name: string, path: string, node: RunningNode): Promise<Outlook> {
+async function forecastKernelDevice(name: string, path: string, node: RunningNode): Promise<Outlook> {
   const { files } = node.ports;
-  const place = (await files.realPath(`/sys/class/block/${name}`)) ?? '';
-  const session = /\/session(\d+)\//.exec(place)?.[1];
+  const sysfsPath = (await files.realPath(`/sys/class/block/${name}`)) ?? '';
+  const session = /\/session(\d+)\//.exec(sysfsPath)?.[1];
   if (session !== undefined) {
     const sessions = await node.once('iSCSI sessions', () => iscsiSessions(files));
-    return loginOutlook(sessions.find(({ id }) => id === session)?.target ?? '', node);
+    return forecastLogin(sessions.find(({ id }) => id === session)?.target ?? '', node);
   }
 
   // A Ceph disk lies under /sys/devices/rbd, although a program maps it.
-  if (place !== '' && !/\/(virtual|rbd)\//.test(place)) return returns;
+  if (sysfsPath !== '' && !/\/(virtual|rbd)\//.test(sysfsPath)) return returns;
   if (name.startsWith('loop')) {
     const loss = lost(
       'made-by-hand',
@@ -63,12 +63,12 @@ async function kernelDeviceOutlook(name: string, path: string, node: RunningNode
   }
 
   const slaves = (await files.list(`/sys/class/block/${name}/slaves`)) ?? [];
-  const below = await Promise.all(slaves.map(slave => kernelDeviceOutlook(slave, path, node)));
+  const below = await Promise.all(slaves.map(slave => forecastKernelDevice(slave, path, node)));
   const uuid = (await files.read(`/sys/class/block/${name}/dm/uuid`)) ?? '';
   const base = atLeastOf(uuid.startsWith('mpath-') ? 1 : below.length, below);
   if (base.is !== 'returns') return base;
   if (/^(part\d+-)?mpath-/.test(uuid) && (await startsAtBoot('multipathd.service', node))) return returns;
-  return byLastBoot(node, `muster cannot tell what sets up ${path} at boot`, settings);
+  return byLastBoot(node, `muster cannot tell what sets up ${path} at boot`, deviceConfigPaths);
 }
 
 export async function isOnIscsi(path: string, { ports: { files } }: RunningNode): Promise<boolean> {
@@ -82,13 +82,13 @@ export async function isOnIscsi(path: string, { ports: { files } }: RunningNode)
   return false;
 }
 
-export function recordsOf(node: RunningNode): Promise<IscsiTarget[]> {
+function readCachedIscsiRecords(node: RunningNode): Promise<IscsiTarget[]> {
   return node.once('iSCSI records', () => iscsiRecords(node.ports.files));
 }
 
 /** Predicts whether the boot logs in to a target that this node uses now. */
-async function loginOutlook(target: string, node: RunningNode): Promise<Outlook> {
-  const record = (await recordsOf(node)).find(({ name }) => name.toLowerCase() === target.toLowerCase());
+async function forecastLogin(target: string, node: RunningNode): Promise<Outlook> {
+  const record = (await readCachedIscsiRecords(node)).find(({ name }) => name.toLowerCase() === target.toLowerCase());
   const isAutomatic = record !== undefined && record.hosts.length > 0;
   if (record && node.iscsiLogins.has(target.toLowerCase())) return returns;
   if (isAutomatic && node.iscsiLogins.has('any')) return returns;
@@ -120,17 +120,17 @@ export function toLogInAtBoot(target: string, hasRecord: boolean): string {
 
 /** Predicts whether muster can log in to the target of an `iscsi:` prerequisite at the next boot. */
 export async function forecastIscsiTarget(target: string, node: RunningNode): Promise<Outlook> {
-  const records = await recordsOf(node);
+  const records = await readCachedIscsiRecords(node);
   const isAny = target === anyIscsiTarget;
   if (records.some(({ name, hosts }) => (isAny ? hosts.length > 0 : isSameIscsiTarget(name, target)))) return returns;
-  return lostUnlessUnchanged(node, missingLogin(target, records[0]?.name), recordFolders);
+  return lostUnlessUnchanged(node, describeMissingLogin(target, records[0]?.name), recordFolders);
 }
 
 /**
  * Builds the warning that the next boot would not log in to the wanted iSCSI target. `recorded` is the first target
  * that open-iscsi knows, which the remedy names.
  */
-function missingLogin(wanted: string, recorded: string | undefined): Lost {
+function describeMissingLogin(wanted: string, recorded: string | undefined): Lost {
   if (wanted !== anyIscsiTarget)
     return lost('login-not-at-boot', `open-iscsi has no record of ${wanted}`, toLogInAtBoot(wanted, false));
 

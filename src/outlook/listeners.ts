@@ -7,11 +7,11 @@ import { linksNow } from './network/current-links.ts';
 import { byLastBoot, lost, lostUnlessSeen, unitFolder, returns, type Outlook, type RunningNode } from './outlook.ts';
 import { unitOutlook } from './units.ts';
 
-export type Socket = { readonly path: string } | { readonly port: number };
+type SocketEndpoint = { readonly path: string } | { readonly port: number };
 
-export async function listenerOutlook(socket: Socket, node: RunningNode): Promise<Outlook> {
+export async function listenerOutlook(socket: SocketEndpoint, node: RunningNode): Promise<Outlook> {
   const name = 'path' in socket ? socket.path : `port ${socket.port}`;
-  const unit = await listeningUnit(socket, node);
+  const unit = await findListeningUnit(socket, node);
   if (unit === undefined) return byLastBoot(node, `muster cannot tell which unit listens on ${name}`, [unitFolder]);
   if (/^(docker|containerd|podman)\b/.test(unit))
     return byLastBoot(node, `a container listens on ${name}, and muster cannot tell whether it starts at boot`, [
@@ -26,13 +26,13 @@ export async function listenerOutlook(socket: Socket, node: RunningNode): Promis
   return lostUnlessSeen(node, lost('made-by-hand', reason, 'start it in a unit, and enable that'), [unitFolder]);
 }
 
-async function listeningUnit(socket: Socket, node: RunningNode): Promise<string | undefined> {
-  const pids = await listeningProcesses(socket, node);
-  if (pids.includes('1')) return socketUnitOf(socket, node);
+async function findListeningUnit(socket: SocketEndpoint, node: RunningNode): Promise<string | undefined> {
+  const pids = await findListeningPids(socket, node);
+  if (pids.includes('1')) return findSocketUnit(socket, node);
   return pids[0] === undefined ? undefined : unitOfProcess(pids[0], node.ports.files);
 }
 
-async function listeningProcesses(socket: Socket, node: RunningNode): Promise<string[]> {
+async function findListeningPids(socket: SocketEndpoint, node: RunningNode): Promise<string[]> {
   const family = 'path' in socket ? 'unix' : 'tcp';
   const listeners = await node.once(`${family} listeners`, () =>
     readListeners(family, failingOnTimeout(node.ports.commands), node.signal),
@@ -50,7 +50,7 @@ function failingOnTimeout(commands: Commands): Commands {
   return { ...commands, run };
 }
 
-export interface Listener {
+interface ListeningSocket {
   /** A path, or an address with its port as ss prints it, such as `*:80` or `[::1]:80`. */
   readonly address: string;
   /** False for a socket of datagrams or packets, to which `unix:` cannot connect. */
@@ -62,7 +62,7 @@ export async function readListeners(
   family: 'tcp' | 'unix',
   commands: Commands,
   signal: AbortSignal,
-): Promise<Listener[]> {
+): Promise<ListeningSocket[]> {
   const argv = ['ss', '--no-header', '--listening', '--numeric', '--processes', `--${family}`];
   const { stdout } = await commands.run(argv, { timeout: 10_000, signal });
   return stdout.split('\n').flatMap(line => {
@@ -80,14 +80,14 @@ export async function readListeners(
  */
 const listedProcess = /\(".{0,15}",pid=(\d+),fd=\d+\)/g;
 
-async function socketUnitOf(socket: Socket, node: RunningNode): Promise<string | undefined> {
+async function findSocketUnit(socket: SocketEndpoint, node: RunningNode): Promise<string | undefined> {
   const rows = await node.once('socket units', () =>
     listSocketUnits(failingOnTimeout(node.ports.commands), node.signal),
   );
   return rows.find(([address = '']) => isAddressOf(socket, address))?.find(word => /^[^/]+\.socket$/.test(word));
 }
 
-export function isAddressOf(socket: Socket, address: string): boolean {
+export function isAddressOf(socket: SocketEndpoint, address: string): boolean {
   const inRun = (path: string) => path.replace(/^\/var\/run\//, '/run/');
   return 'path' in socket ? inRun(address) === inRun(socket.path) : address.endsWith(`:${socket.port}`);
 }

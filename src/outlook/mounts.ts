@@ -21,7 +21,7 @@ import {
 } from './outlook.ts';
 import { serviceStartingAt, startsAtBoot, unitOutlook, whyUnusable } from './units.ts';
 
-export interface WantedMount {
+interface WantedMount {
   readonly mount: string;
   readonly writable?: boolean | undefined;
 }
@@ -40,11 +40,11 @@ export async function mountOutlook(wanted: WantedMount, node: RunningNode): Prom
   const unit = await node.unit(mountUnitName(path) ?? '');
   if (unit.loadState === 'masked') return (await whyUnusable(unit, node)) ?? returns;
 
-  const line = (await fstabOf(node)).find(each => each.path === path);
-  const origin = await originOf(unit, node);
+  const line = (await fstabOf(node)).find(entry => entry.path === path);
+  const origin = await findOrigin(unit, node);
   if (origin === 'unit' && (line === undefined || unit.fragmentPath.startsWith(unitFolder)))
     return unitOutlook(unit.name, node);
-  return line ? lineOutlook(line, wanted, unit, node) : withoutLine(path, unit, origin, node);
+  return line ? forecastFstabEntry(line, wanted, unit, node) : forecastWithoutFstabEntry(path, unit, origin, node);
 }
 
 export function mountTable(node: RunningNode): Promise<Mounted[]> {
@@ -53,13 +53,18 @@ export function mountTable(node: RunningNode): Promise<Mounted[]> {
 
 type Origin = 'unit' | 'fstab' | 'none';
 
-async function originOf({ fragmentPath }: UnitFacts, { ports }: RunningNode): Promise<Origin> {
+async function findOrigin({ fragmentPath }: UnitFacts, { ports }: RunningNode): Promise<Origin> {
   if (fragmentPath === '') return 'none';
   if (!fragmentPath.startsWith('/run/systemd/generator')) return 'unit';
   return (await ports.files.read(fragmentPath))?.includes('systemd-fstab-generator') === false ? 'unit' : 'fstab';
 }
 
-async function lineOutlook(line: Mount, wanted: WantedMount, unit: UnitFacts, node: RunningNode): Promise<Outlook> {
+async function forecastFstabEntry(
+  line: Mount,
+  wanted: WantedMount,
+  unit: UnitFacts,
+  node: RunningNode,
+): Promise<Outlook> {
   const { path, options } = line;
   const correct = `correct its line in ${fstabPath}`;
   if (wanted.writable && options.findLast(option => option === 'ro' || option === 'rw') === 'ro')
@@ -81,7 +86,7 @@ async function lineOutlook(line: Mount, wanted: WantedMount, unit: UnitFacts, no
     return (await isMountedByService(unit, node)) ? byLastBoot(node, loss.reason, [fstabPath, unitFolder]) : loss;
   }
 
-  const source = await sourceOutlook(line, node);
+  const source = await forecastSource(line, node);
   if (source.is !== 'returns' || isUp(unit) || unit.activeState === 'failed') return source;
   return unlessLost(
     unit.activeExitAt > 0 ? returns : notKnown(`${path} has not been mounted in this boot`),
@@ -103,11 +108,11 @@ export function isMountedBySystemd({ activeEnterAt, inactiveExitAt }: UnitFacts)
   return activeEnterAt > inactiveExitAt;
 }
 
-async function sourceOutlook(line: Mount, node: RunningNode): Promise<Outlook> {
+async function forecastSource(line: Mount, node: RunningNode): Promise<Outlook> {
   const { path, source, options } = line;
-  const now = (await mountTable(node)).findLast(mount => mount.path === path && mount.type !== 'autofs');
-  if (now && !fits(now, line)) {
-    const reason = `${path} is mounted from ${now.source} as ${now.type}, but ${fstabPath} has ${source} as ${line.type}`;
+  const current = (await mountTable(node)).findLast(mount => mount.path === path && mount.type !== 'autofs');
+  if (current && !matchesFstabEntry(current, line)) {
+    const reason = `${path} is mounted from ${current.source} as ${current.type}, but ${fstabPath} has ${source} as ${line.type}`;
     return byLastBoot(node, reason, [fstabPath]);
   }
 
@@ -128,16 +133,21 @@ async function sourceOutlook(line: Mount, node: RunningNode): Promise<Outlook> {
  * True if the current mount agrees with its line in /etc/fstab. For a network mount, the source must match. For a block
  * device, which has many names, only the file system type is compared.
  */
-function fits(now: Mounted, line: Mount): boolean {
-  if (serversOf(line).length > 0) return now.source.replace(/\/+$/, '') === line.source.replace(/\/+$/, '');
-  return deviceOf(line.source) === undefined || line.type === 'auto' || line.type.split(',').includes(now.type);
+function matchesFstabEntry(current: Mounted, line: Mount): boolean {
+  if (serversOf(line).length > 0) return current.source.replace(/\/+$/, '') === line.source.replace(/\/+$/, '');
+  return deviceOf(line.source) === undefined || line.type === 'auto' || line.type.split(',').includes(current.type);
 }
 
 export function fstabOf(node: RunningNode): Promise<Mount[]> {
   return node.once('fstab', async () => readFstab((await node.ports.files.read(fstabPath)) ?? ''));
 }
 
-async function withoutLine(path: string, unit: UnitFacts, origin: Origin, node: RunningNode): Promise<Outlook> {
+async function forecastWithoutFstabEntry(
+  path: string,
+  unit: UnitFacts,
+  origin: Origin,
+  node: RunningNode,
+): Promise<Outlook> {
   const reason = `${path} has no line in ${fstabPath} and no mount unit`;
   const loss = lost('mount-not-at-boot', reason, orRemove(`add its line to ${fstabPath}`, node));
   // systemd knows this mount from a line of /etc/fstab that has since been removed, so the next boot will not mount it.

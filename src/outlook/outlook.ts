@@ -38,8 +38,8 @@ export const returns: Outlook = { is: 'returns' };
 export const notKnown = (reason: string): Outlook => ({ is: 'unknown', reason });
 export const lost = (code: WarningCode, reason: string, remedy: string): Lost => ({ is: 'lost', code, reason, remedy });
 
-export function unlessLost(outlook: Outlook, ifUnmetNow: NonNullable<NotLost['ifUnmetNow']>): Outlook {
-  return outlook.is === 'lost' ? outlook : { ...outlook, ifUnmetNow };
+export function unlessLost(forecast: Outlook, ifUnmetNow: NonNullable<NotLost['ifUnmetNow']>): Outlook {
+  return forecast.is === 'lost' ? forecast : { ...forecast, ifUnmetNow };
 }
 
 /**

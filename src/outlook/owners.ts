@@ -23,8 +23,8 @@ export async function askOwner(argv: readonly string[], { ports, signal }: Asker
 }
 
 /** Returns the output of a program. Throws unless it succeeds. */
-export async function outputOf(argv: readonly string[], asker: Asker): Promise<string> {
-  const result = await askOwner(argv, asker);
+export async function outputOf(argv: readonly string[], context: Asker): Promise<string> {
+  const result = await askOwner(argv, context);
   if (result.exitCode !== 0) throw new CannotKnowError(`${argv[0] ?? ''}: ${firstLineOf(result)}`);
   return result.stdout;
 }

@@ -25,7 +25,7 @@ const bootTarget = 'multi-user.target';
  * The `.wants` and `.requires` symlinks in these folders still enable a unit after a reboot. That includes the
  * generator folders under /run, because generators fill them again at each boot.
  */
-const lastingFolders = [
+const persistentFolders = [
   unitFolder,
   '/usr/lib/systemd/system',
   '/lib/systemd/system',
@@ -40,7 +40,7 @@ export async function unitOutlook(name: string, node: RunningNode): Promise<Outl
   if (unusable) return unusable;
 
   if (sbds.includes(unit.id)) return byLastBoot(node, `${name} starts only together with the cluster`, [unitFolder]);
-  if (unit.refuseManualStart && !isUp(unit) && pullersOf(unit).length === 0)
+  if (unit.refuseManualStart && !isUp(unit) && listDependents(unit).length === 0)
     return lost('unit-not-at-boot', `no unit pulls ${name} in, and systemd refuses any other start`, toPullIn(name));
   if (node.startedByMuster.has(name) || (await startsAtBoot(unit.id, node))) {
     // The next boot will start this unit. So muster does not warn if it is merely stopped now, as long as it has not
@@ -53,7 +53,7 @@ export async function unitOutlook(name: string, node: RunningNode): Promise<Outl
     );
   }
 
-  return unwantedOutlook(unit, node);
+  return forecastUnwantedUnit(unit, node);
 }
 
 /** Like `unitOutlook`, for a unit that muster starts by itself if a socket listens for it. */
@@ -64,7 +64,7 @@ export async function onDemandOutlook(name: string, node: RunningNode): Promise<
 }
 
 /** Predicts the fate of a unit that no unit of the boot pulls in. */
-async function unwantedOutlook(unit: UnitFacts, node: RunningNode): Promise<Outlook> {
+async function forecastUnwantedUnit(unit: UnitFacts, node: RunningNode): Promise<Outlook> {
   const { name } = unit;
   const starter = unit.triggeredBy[0];
   if (starter !== undefined && (await startsAtBoot(starter, node)) && unit.unitFileState !== 'enabled-runtime')
@@ -124,10 +124,10 @@ export async function whyUnusable(unit: UnitFacts, node: RunningNode): Promise<O
       `the file of ${name} is gone (${fragmentPath})`,
       'put it back, or reinstall its package',
     );
-  return unusableRequirement(unit, node);
+  return findUnloadableRequirement(unit, node);
 }
 
-async function unusableRequirement({ name, requires }: UnitFacts, node: RunningNode): Promise<Lost | undefined> {
+async function findUnloadableRequirement({ name, requires }: UnitFacts, node: RunningNode): Promise<Lost | undefined> {
   const others = requires.filter(other => /\.(service|socket)$/.test(other));
   if (others.length === 0) return undefined;
 
@@ -140,22 +140,22 @@ async function unusableRequirement({ name, requires }: UnitFacts, node: RunningN
 
 /** True if the default target, a device or muster starts the unit, directly or through other units. */
 export async function startsAtBoot(name: string, node: RunningNode, ignored: readonly string[] = []): Promise<boolean> {
-  const root = await defaultTarget(node);
+  const root = await readDefaultTarget(node);
   const isRoot = (unit: string) => unit === root || node.startedByMuster.has(unit) || unitType(unit) === 'device';
   const above = async (unit: string) => {
-    const pullers = await lastingPullers(unit, node);
-    return unit === name ? pullers.filter(other => !ignored.includes(other)) : pullers;
+    const dependents = await listPersistentDependents(unit, node);
+    return unit === name ? dependents.filter(other => !ignored.includes(other)) : dependents;
   };
   const hasRoot = (ways: ReadonlyMap<string, unknown>) => [...ways.keys()].some(isRoot);
   return hasRoot(await walk([name], level => Promise.all(level.map(above)), hasRoot));
 }
 
-async function defaultTarget(node: RunningNode): Promise<string> {
+async function readDefaultTarget(node: RunningNode): Promise<string> {
   const { id, loadState } = await node.unit('default.target');
   return loadState === 'loaded' ? id : bootTarget;
 }
 
-function pullersOf({ wantedBy, requiredBy, boundBy, upheldBy }: UnitFacts): string[] {
+function listDependents({ wantedBy, requiredBy, boundBy, upheldBy }: UnitFacts): string[] {
   return [...new Set([...wantedBy, ...requiredBy, ...boundBy, ...upheldBy])];
 }
 
@@ -163,21 +163,23 @@ function pullersOf({ wantedBy, requiredBy, boundBy, upheldBy }: UnitFacts): stri
  * Returns the units that want or require this unit, and will still do so after a reboot. The symlinks on disk decide,
  * because systemd's own list dates from its last reload and includes `enable --runtime`.
  */
-function lastingPullers(name: string, node: RunningNode): Promise<string[]> {
+function listPersistentDependents(name: string, node: RunningNode): Promise<string[]> {
   return node.once(`pullers of ${name}`, async () => {
-    const isLinked = async (puller: string, folders: readonly string[]) => {
-      const links = folders.flatMap(folder => ['wants', 'requires'].map(kind => `${folder}/${puller}.${kind}/${name}`));
+    const isLinked = async (dependent: string, folders: readonly string[]) => {
+      const links = folders.flatMap(folder =>
+        ['wants', 'requires'].map(kind => `${folder}/${dependent}.${kind}/${name}`),
+      );
       return (await Promise.all(links.map(link => node.ports.files.entry(link)))).some(Boolean);
     };
 
     if (await isLinked(bootTarget, [unitFolder])) return [bootTarget];
 
     const unit = await node.unit(name);
-    const pullers = pullersOf(unit);
-    if (unitType(name) === 'target' || !unit.unitFileState.startsWith('enabled')) return pullers;
+    const dependents = listDependents(unit);
+    if (unitType(name) === 'target' || !unit.unitFileState.startsWith('enabled')) return dependents;
 
-    const links = await Promise.all(pullers.map(puller => isLinked(puller, lastingFolders)));
-    return links.includes(true) ? pullers : pullers.filter(puller => unitType(puller) !== 'target');
+    const links = await Promise.all(dependents.map(dependent => isLinked(dependent, persistentFolders)));
+    return links.includes(true) ? dependents : dependents.filter(dependent => unitType(dependent) !== 'target');
   });
 }
 

@@ -115,7 +115,7 @@ describe('corosync.conf', () => {
   };
   const rings = (...addresses: string[]): Setup => {
     const node = (name: string, own: readonly string[]) =>
-      `node {\nname: ${name}\n${own.map((one, ring) => `ring${ring}_addr: ${one}\n`).join('')}}\n`;
+      `node {\nname: ${name}\n${own.map((address, ring) => `ring${ring}_addr: ${address}\n`).join('')}}\n`;
     const files = { [usualConf]: `${quorum}nodelist {\n${node('n1', addresses)}${node('n2', ['10.77.0.12'])}}\n` };
     return { files, links: { eth0: ['10.77.0.11'] }, lastBoot: 'met' };
   };

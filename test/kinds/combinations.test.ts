@@ -6,45 +6,45 @@ import { createWorld, polling, record } from './support/world.ts';
 
 describe('a combination', () => {
   it('tells what is decided without waiting for a part that hangs', async () => {
-    const one = createWorld();
-    one.network.set('10.9.0.1:3260', 'silent');
-    one.network.set('10.9.0.2:3260', 'open');
-    const recorder = await record(conditionOf(specOf('any', { parts: [portal(1), portal(2)] }), polling, one), one);
+    const world = createWorld();
+    world.network.set('10.9.0.1:3260', 'silent');
+    world.network.set('10.9.0.2:3260', 'open');
+    const recorder = await record(conditionOf(specOf('any', { parts: [portal(1), portal(2)] }), polling, world), world);
     expect(recorder.told).toEqual([{ status: 'met', reason: '1 of 2 met: 10.9.0.2:3260 is open' }]);
     recorder.abort.abort();
   });
 
   it('says nothing while a part that was not looked at yet could make the difference', async () => {
-    const one = createWorld();
-    one.network.set('10.9.0.1:3260', 'silent');
-    one.systemd.set('store.service', runs);
+    const world = createWorld();
+    world.network.set('10.9.0.1:3260', 'silent');
+    world.systemd.set('store.service', runs);
     const spec = specOf('all', { parts: [portal(1), store] });
-    const recorder = await record(conditionOf(spec, polling, one), one);
+    const recorder = await record(conditionOf(spec, polling, world), world);
     expect(recorder.told).toEqual([]);
-    await one.clock.advance(5000);
+    await world.clock.advance(5000);
     expect(recorder.last.reason).toBe('1 of 2 met: 10.9.0.1:3260: no answer');
     recorder.abort.abort();
   });
 
   it('looks at all parts at the same time, and at none any longer once enough are met', async () => {
-    const one = createWorld();
-    one.network.set('10.9.0.1:3260', 'silent');
-    one.network.set('10.9.0.2:3260', 'silent');
-    one.network.set('10.9.0.3:3260', 'open');
-    const look = (count: number, portals: readonly number[]) =>
-      conditionOf(specOf('atLeast', { count, parts: portals.map(portal) }), polling, one);
-    const began = one.clock.now();
-    await one.clock.run(look(1, [1, 2, 3]).look(new AbortController().signal));
-    expect(one.clock.now() - began).toBe(0);
-    await one.clock.run(look(2, [1, 2, 3]).look(new AbortController().signal));
-    expect(one.clock.now() - began).toBe(5000);
+    const world = createWorld();
+    world.network.set('10.9.0.1:3260', 'silent');
+    world.network.set('10.9.0.2:3260', 'silent');
+    world.network.set('10.9.0.3:3260', 'open');
+    const createAtLeast = (count: number, portals: readonly number[]) =>
+      conditionOf(specOf('atLeast', { count, parts: portals.map(portal) }), polling, world);
+    const began = world.clock.now();
+    await world.clock.run(createAtLeast(1, [1, 2, 3]).look(new AbortController().signal));
+    expect(world.clock.now() - began).toBe(0);
+    await world.clock.run(createAtLeast(2, [1, 2, 3]).look(new AbortController().signal));
+    expect(world.clock.now() - began).toBe(5000);
   });
 
   it('is as fresh as the shortest of its parts asks, and lives on events when they all do', () => {
-    const one = createWorld();
+    const world = createWorld();
     const config = specOf('corosync-config', { 'corosync-config': 'valid' });
     const freshFor = (parts: Parameters<typeof specOf<'all'>>[1]['parts']) =>
-      conditionOf(specOf('all', { parts }), polling, one).freshFor;
+      conditionOf(specOf('all', { parts }), polling, world).freshFor;
     expect(freshFor([store, config, portal(1)])).toBe(polling.every);
     expect(freshFor([store, config])).toBe(60_000);
     expect(freshFor([store, flag])).toBeUndefined();
@@ -54,19 +54,19 @@ describe('a combination', () => {
     ['all', 0],
     ['any', 12_000],
   ] as const)('tells how old the looks are that it rests on (%s)', async (kind, expected) => {
-    const one = createWorld();
-    one.network.set('10.9.0.1:3260', 'open');
-    one.network.set('10.9.0.2:3260', 'open');
+    const world = createWorld();
+    world.network.set('10.9.0.1:3260', 'open');
+    world.network.set('10.9.0.2:3260', 'open');
     const ages: number[] = [];
     const abort = new AbortController();
-    conditionOf(specOf(kind, { parts: [portal(1), portal(2)] }), polling, one).watch((observation, lookedAt = -1) => {
+    conditionOf(specOf(kind, { parts: [portal(1), portal(2)] }), polling, world).watch((observation, lookedAt = -1) => {
       if (observation.status === 'met') ages.push(lookedAt);
     }, abort.signal);
-    await one.clock.advance(0);
-    const began = one.clock.now();
-    one.network.set('10.9.0.1:3260', 'silent');
+    await world.clock.advance(0);
+    const began = world.clock.now();
+    world.network.set('10.9.0.1:3260', 'silent');
     // The first one's look began at 10 s and hangs; the second one's is done.
-    await one.clock.advance(12_000);
+    await world.clock.advance(12_000);
     expect(ages.at(-1)).toBe(began + (expected === 0 ? 0 : 10_000));
     abort.abort();
   });

@@ -34,12 +34,12 @@ it('asks each source for itself', () => {
 it('gives up the question when nobody waits for its answer any more', async () => {
   const { asked, ask, source } = setUp();
   const [first, second] = [new AbortController(), new AbortController()];
-  const [one, other] = [ask(source, first.signal), ask(source, second.signal)];
+  const [firstAnswer, secondAnswer] = [ask(source, first.signal), ask(source, second.signal)];
   first.abort(new Error('no time'));
-  await expect(one).rejects.toThrow('no time');
+  await expect(firstAnswer).rejects.toThrow('no time');
   expect(asked[0]?.signal.aborted).toBe(false);
   second.abort(new Error('stopped'));
-  await expect(other).rejects.toThrow('stopped');
+  await expect(secondAnswer).rejects.toThrow('stopped');
   expect(asked[0]?.signal.aborted).toBe(true);
 });
 

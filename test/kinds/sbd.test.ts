@@ -16,31 +16,37 @@ it.each<[string, string, readonly string[], string]>([
   ],
   ['a watchdog alone', '', [], 'met: sbd uses no disk on this node'],
 ])('%s', async (_, named, present, expected) => {
-  const one = node({
+  const machine = node({
     file: 'version: 1\nprerequisites: { disks: { sbd: disks } }',
     units: [{ name: 'sbd.service', unitFileState: 'enabled' }],
   });
-  const { files } = one.world.host;
+  const { files } = machine.world.host;
   files.put('/etc/default/sbd', { text: `SBD_DEVICE="${named.split(' ').filter(Boolean).map(disk).join(';')}"\n` });
   for (const name of present) files.put(disk(name), { type: 'block' });
-  const { out } = await one.run('check', 'disks', '--format', 'json');
+  const { out } = await machine.run('check', 'disks', '--format', 'json');
   const [seen] = (JSON.parse(out) as { prerequisites: { status: string; reason: string }[] }).prerequisites;
   expect(`${seen?.status}: ${seen?.reason}`).toBe(expected);
 });
 
 it('opens a link that somebody has made, which has no device unit', async () => {
-  const one = node({
+  const machine = node({
     file: 'version: 1\nprerequisites: { disks: { sbd: disks } }',
     units: [{ name: 'sbd.service', unitFileState: 'enabled' }],
   });
-  one.world.host.files.put('/etc/sysconfig/sbd', { text: 'SBD_DEVICE=/dev/own-link\n' });
-  expect((await one.run('check', 'disks')).code).toBe(1);
-  one.world.host.files.put('/dev/own-link', { type: 'block' });
-  expect((await one.run('check', 'disks')).code).toBe(0);
+  machine.world.host.files.put('/etc/sysconfig/sbd', { text: 'SBD_DEVICE=/dev/own-link\n' });
+  expect((await machine.run('check', 'disks')).code).toBe(1);
+  machine.world.host.files.put('/dev/own-link', { type: 'block' });
+  expect((await machine.run('check', 'disks')).code).toBe(0);
 });
 
 it('needs no disk once sbd is disabled', async () => {
-  const one = node({ file: 'version: 1\nprerequisites: { disks: { sbd: disks } }', units: [{ name: 'sbd.service' }] });
-  one.world.host.files.put('/etc/default/sbd', { text: `SBD_DEVICE=${disk('gone')}\n` });
-  expect(await one.run('check', 'disks')).toMatchObject({ code: 0, out: expect.stringContaining('sbd uses no disk') });
+  const machine = node({
+    file: 'version: 1\nprerequisites: { disks: { sbd: disks } }',
+    units: [{ name: 'sbd.service' }],
+  });
+  machine.world.host.files.put('/etc/default/sbd', { text: `SBD_DEVICE=${disk('gone')}\n` });
+  expect(await machine.run('check', 'disks')).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('sbd uses no disk'),
+  });
 });

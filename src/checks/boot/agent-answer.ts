@@ -22,56 +22,56 @@ import {
 import { isExecutable } from './needed-units.ts';
 import { resolvePath } from './resolve-path.ts';
 
-export interface AgentAnswer {
+interface AgentValidationResult {
   readonly resource: Resource;
   readonly exitCode: number;
   readonly output: string;
 }
 
-const notInstalled = 5;
+const notInstalledExitCode = 5;
 /** A higher status is an error of crm_resource or of the shell. */
 const highestOcfStatus = 9;
 
-export async function judgeAnswer(answer: AgentAnswer, node: BootNode): Promise<Outcome> {
+export async function judgeAnswer(answer: AgentValidationResult, node: BootNode): Promise<Outcome> {
   const { resource, exitCode, output } = answer;
   if (exitCode === 0) return passed;
   if (exitCode > highestOcfStatus) return cannotKnow(`the validation of ${resource.id} ended with status ${exitCode}`);
-  if (exitCode === notInstalled) return judgeNotInstalled(answer, node);
+  if (exitCode === notInstalledExitCode) return judgeNotInstalled(answer, node);
 
   // Sound agents fail in many ways without network and rights, but none of these makes a file vanish.
-  const paths = pathsIn(exitReasonIn(output) ?? '', resource);
-  const missing = await firstMissing(paths, node);
+  const paths = extractPaths(parseExitReason(output) ?? '', resource);
+  const missing = await findMissingPath(paths, node);
   if (missing === undefined) return passed;
-  const limit = await limitFor(paths, answer, node);
+  const limit = await findLimitation(paths, answer, node);
   return limit ?? cannotKnow(`the agent of ${resource.id} fails here, and names ${missing}, which does not exist`);
 }
 
-async function judgeNotInstalled(answer: AgentAnswer, node: BootNode): Promise<Outcome> {
+async function judgeNotInstalled(answer: AgentValidationResult, node: BootNode): Promise<Outcome> {
   const { resource, output } = answer;
-  const words = exitReasonIn(output) ?? lastLineOfAgent(output);
-  if (words === undefined)
-    return (await limitFor(pathParameters(resource), answer, node)) ?? doubtOf(resource, 'it gives no reason');
+  const message = parseExitReason(output) ?? findLastAgentLine(output);
+  if (message === undefined)
+    return (await findLimitation(pathParameters(resource), answer, node)) ?? buildDoubt(resource, 'it gives no reason');
 
   // This is the fixed form of `check_binary` in the library of all shell agents.
-  const command = /couldn't find command: (\S+)/.exec(words)?.[1];
+  const command = /couldn't find command: (\S+)/.exec(message)?.[1];
   if (command !== undefined) return judgeCommand(command, resource, node);
 
-  const paths = pathsIn(words, resource);
-  const limit = await limitFor(paths, answer, node);
+  const paths = extractPaths(message, resource);
+  const limit = await findLimitation(paths, answer, node);
   if (limit) return limit;
-  const missing = await firstMissing(paths, node);
+  const missing = await findMissingPath(paths, node);
   if (missing !== undefined)
-    return judgeMissingPath(missing, resource.id, findingOf(resource, `${missing} does not exist`), node);
+    return judgeMissingPath(missing, resource.id, buildFinding(resource, `${missing} does not exist`), node);
 
-  const isDueToSandbox = (await namesPrivateProgram(paths, node)) || (await namesNetwork(words, node));
-  return isDueToSandbox ? limitOfSandbox(resource) : doubtOf(resource, words);
+  const isDueToSandbox = (await namesPrivateProgram(paths, node)) || (await namesNetwork(message, node));
+  return isDueToSandbox ? passWithSandboxLimitation(resource) : buildDoubt(resource, message);
 }
 
 async function judgeCommand(command: string, resource: Resource, node: BootNode): Promise<Outcome> {
   const isBare = !command.startsWith('/');
   const candidates = isBare ? searchPath.map(folder => `${folder}/${command}`) : [command];
   for (const path of candidates) {
-    if (await isExecutable(path, node)) return limitOfSandbox(resource);
+    if (await isExecutable(path, node)) return passWithSandboxLimitation(resource);
     if (await comesWithResource(path, resource.id, node)) return comesLater(resource.id);
   }
 
@@ -79,19 +79,19 @@ async function judgeCommand(command: string, resource: Resource, node: BootNode)
   const [script = ''] = agentPaths(resource.agent);
   const hasOwnSearchPath = isBare && /\bPATH=/.test((await node.files.read(script)) ?? '');
   if (!hasOwnSearchPath)
-    return judgeMissingPath(candidates.at(-1) ?? command, resource.id, findingOf(resource, fault), node);
+    return judgeMissingPath(candidates.at(-1) ?? command, resource.id, buildFinding(resource, fault), node);
   const earlier = await absentPredecessors(resource.id, node);
-  return earlier.flatMap(pathParameters).length > 0 ? comesLater(resource.id) : doubtOf(resource, fault);
+  return earlier.flatMap(pathParameters).length > 0 ? comesLater(resource.id) : buildDoubt(resource, fault);
 }
 
 /** The library of apache, VirtualDomain and others adds a fixed sentence after the agent's own reason. */
-function exitReasonIn(output: string): string | undefined {
+function parseExitReason(output: string): string | undefined {
   return output.match(/(?<=ocf-exit-reason:)(?!environment is invalid,).+/g)?.at(-1);
 }
 
-const ofPacemaker = /^(crm_resource:|Operation validate|\(\w+\)\s|error: Could not connect)|_validate-all_0/;
+const pacemakerLine = /^(crm_resource:|Operation validate|\(\w+\)\s|error: Could not connect)|_validate-all_0/;
 
-function lastLineOfAgent(output: string): string | undefined {
+function findLastAgentLine(output: string): string | undefined {
   // Pacemaker 2.0 puts the name of the stream before each line, and the agents' library puts the time.
   const lines = output.split('\n').map(line =>
     line
@@ -99,17 +99,17 @@ function lastLineOfAgent(output: string): string | undefined {
       .replace(/^.*\d ERROR:/, '')
       .trim(),
   );
-  return lines.findLast(line => line !== '' && !ofPacemaker.test(line));
+  return lines.findLast(line => line !== '' && !pacemakerLine.test(line));
 }
 
-function pathsIn(words: string, resource: Resource): string[] {
-  const withBlanks = pathParameters(resource).filter(path => path.includes(' ') && words.includes(path));
-  const bare = words.match(/(?<=^|[\s"'`\u2018[(=])\/[\p{L}\w.@+~/-]*[\p{L}\w]/gu) ?? [];
+function extractPaths(message: string, resource: Resource): string[] {
+  const withBlanks = pathParameters(resource).filter(path => path.includes(' ') && message.includes(path));
+  const bare = message.match(/(?<=^|[\s"'`\u2018[(=])\/[\p{L}\w.@+~/-]*[\p{L}\w]/gu) ?? [];
   return [...withBlanks, ...bare.filter(path => !withBlanks.some(whole => whole.startsWith(`${path} `)))];
 }
 
 /** The files of the kernel prove nothing, because a start may load their module. */
-async function firstMissing(paths: readonly string[], { files }: BootNode): Promise<string | undefined> {
+async function findMissingPath(paths: readonly string[], { files }: BootNode): Promise<string | undefined> {
   for (const path of paths) {
     if (!/^\/(proc|sys|dev)\//.test(path) && (await files.type(path)) === undefined) return path;
   }
@@ -120,24 +120,24 @@ const emptiedBySandbox = /^\/(run|tmp|var\/tmp|dev\/shm)\//;
 const refusedByKernel = /\b(mkdir|touch|install): .*(Permission denied|Read-only file system)/;
 
 /** Returns a limit if the sandbox hides one of the paths or forbids making it, or if another resource brings it. */
-async function limitFor(
+async function findLimitation(
   paths: readonly string[],
-  { resource, output }: AgentAnswer,
+  { resource, output }: AgentValidationResult,
   node: BootNode,
 ): Promise<Outcome | undefined> {
   const refused = output
     .split('\n')
     .filter(line => refusedByKernel.test(line))
-    .flatMap(line => pathsIn(line, resource));
+    .flatMap(line => extractPaths(line, resource));
   for (const path of paths) {
     if (await comesWithResource(path, resource.id, node)) return comesLater(resource.id);
     const isRefused = refused.some(place => `${path}/`.startsWith(`${place}/`));
-    if (isRefused || emptiedBySandbox.test(await resolvePath(path, node))) return limitOfSandbox(resource);
+    if (isRefused || emptiedBySandbox.test(await resolvePath(path, node))) return passWithSandboxLimitation(resource);
   }
   return undefined;
 }
 
-function limitOfSandbox({ id }: Resource): Outcome {
+function passWithSandboxLimitation({ id }: Resource): Outcome {
   return passedWithLimit(`the needs of ${id} that its agent cannot see in a sandbox`);
 }
 
@@ -151,12 +151,12 @@ async function namesPrivateProgram(paths: readonly string[], node: BootNode): Pr
 }
 
 /** The sandbox has none of the node's cards and routes. */
-async function namesNetwork(words: string, { files }: BootNode): Promise<boolean> {
+async function namesNetwork(message: string, { files }: BootNode): Promise<boolean> {
   const cards = (await files.list('/sys/class/net')) ?? [];
-  return words.split(/[\s[\]]/).some(word => cards.includes(word) || canonicalAddress(word) !== undefined);
+  return message.split(/[\s[\]]/).some(word => cards.includes(word) || canonicalAddress(word) !== undefined);
 }
 
-function findingOf(resource: Resource, fault: string): Judged {
+function buildFinding(resource: Resource, fault: string): Judged {
   const command = `env OCF_CHECK_LEVEL=10 crm_resource --validate --resource ${shellQuote(resource.id)} -V`;
   return notInstalledAlarm(resource, fault, `install it, and check that: ${command}`);
 }
@@ -170,9 +170,9 @@ export function notInstalledAlarm({ id, agent }: Resource, fault: string, remedy
   );
 }
 
-const longestWords = 200;
+const maxQuoteLength = 200;
 
-function doubtOf({ id, agent }: Resource, words: string): Outcome {
-  const quoted = printable(redactFileText(words)).slice(0, longestWords);
+function buildDoubt({ id, agent }: Resource, message: string): Outcome {
+  const quoted = printable(redactFileText(message)).slice(0, maxQuoteLength);
   return cannotKnow(`the agent of ${id} (${agent}) says "not installed": ${quoted}`);
 }

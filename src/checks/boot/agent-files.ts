@@ -18,14 +18,14 @@ export function agentPaths(agent: string): string[] {
     case 'nagios':
       return libraryFolders.map(folder => `${folder}/nagios/plugins/${name}`);
     case 'stonith':
-      return fenceAgentPaths(name);
+      return listFenceAgentPaths(name);
     default:
       return [];
   }
 }
 
 /** Besides the usual programs, there are the plugins of Linux-HA, such as `external/sbd` on SLES. */
-function fenceAgentPaths(name: string): string[] {
+function listFenceAgentPaths(name: string): string[] {
   const plugins = (file: string) => libraryFolders.map(folder => `${folder}/stonith/plugins/${file}`);
   return name.includes('/') ? plugins(name) : [`/usr/sbin/${name}`, ...plugins(`stonith2/${name}.so`)];
 }

@@ -2,7 +2,7 @@
 import type { CommandResult } from '../../ports.ts';
 
 /** The exit status if the sandbox could not be set up. */
-const noSandbox = 125;
+const sandboxFailedExitCode = 125;
 
 /** The mounts follow the node's unmounts, or an agent would keep a disk busy that the cluster moves. */
 const namespaces = '--pid --fork --kill-child --mount-proc --propagation=slave --net --ipc'.split(' ');
@@ -45,10 +45,12 @@ job="$!"
 (trap '' PIPE; while sleep 0.5 && echo; do :; done; kill -KILL $job) &
 wait $job`;
 
-const script = [`trap 'exit ${noSandbox}' EXIT`, privateFolders, stubs, 'trap - EXIT', supervised].join('\n');
+const script = [`trap 'exit ${sandboxFailedExitCode}' EXIT`, privateFolders, stubs, 'trap - EXIT', supervised].join(
+  '\n',
+);
 
 export function hasSandboxFailed({ exitCode, stderr }: CommandResult): boolean {
-  return exitCode === noSandbox || /^(unshare|setpriv):/.test(stderr);
+  return exitCode === sandboxFailedExitCode || /^(unshare|setpriv):/.test(stderr);
 }
 
 /** All output of the program comes on stderr. `argv` may begin with variables, as for `env`. */

@@ -27,7 +27,7 @@ import { comesLater, comesWithResource, pathParameters } from './missing-paths.t
 import { clusterOf, predecessorsOf, resourcesForThisNode, softenUnlessReliedOn } from './placement.ts';
 
 const workers = 4;
-const mostResourcesPerAgent = 4;
+const maxResourcesPerAgent = 4;
 /** One agent gets this share of the check's time. That stays under the 20 s after which crm_resource gives up. */
 const agentShare = 0.6;
 
@@ -50,9 +50,9 @@ export async function checkAgents(node: BootNode): Promise<Outcome> {
     const missing = own[0] && (await judgeMissingAgent(own[0], node));
     if (missing) outcomes.push(asPart(agent, missing));
     if (missing || !agent.startsWith('ocf:')) continue;
-    toValidate.push(...distinct.slice(0, mostResourcesPerAgent));
-    if (distinct.length > mostResourcesPerAgent)
-      outcomes.push(passedWithLimit(`more than ${mostResourcesPerAgent} resources of ${agent}`));
+    toValidate.push(...distinct.slice(0, maxResourcesPerAgent));
+    if (distinct.length > maxResourcesPerAgent)
+      outcomes.push(passedWithLimit(`more than ${maxResourcesPerAgent} resources of ${agent}`));
   }
   return combine([...outcomes, ...(await validateAll(toValidate, deadline, node))]);
 }
@@ -92,15 +92,15 @@ async function validateAll(resources: readonly Resource[], deadline: Millisecond
 
 async function validateDaily(resource: Resource, deadline: Milliseconds, node: BootNode): Promise<Outcome> {
   const { id, agent } = resource;
-  const question = {
+  const cacheRequest = {
     key: `agent of ${id}`,
     // The folders of the search path show a program that comes or goes without a package.
     paths: [...agentPaths(agent), ...searchPath],
-    values: await inputsOf(resource, node),
+    values: await readCacheInputs(resource, node),
     isAlarm: ({ status }: Outcome) => status === 'failed',
   };
   try {
-    const outcome = await cachedDaily(question, node, () => validate(resource, deadline, node));
+    const outcome = await cachedDaily(cacheRequest, node, () => validate(resource, deadline, node));
     if (outcome === undefined) return noAnswer(`the agent of ${id} (${agent}) has not answered in time`);
     return await softenUnlessReliedOn(outcome, id, node);
   } catch (error) {
@@ -109,7 +109,7 @@ async function validateDaily(resource: Resource, deadline: Milliseconds, node: B
   }
 }
 
-async function inputsOf(resource: Resource, node: BootNode): Promise<unknown> {
+async function readCacheInputs(resource: Resource, node: BootNode): Promise<unknown> {
   const [cib, cluster] = await Promise.all([node.cib(), clusterOf(node)]);
   const storage = predecessorsOf(resource.id, cib).filter(earlier => pathParameters(earlier).length > 0);
   const runsHere = ({ id }: Resource) => cluster?.scene.byName.get(id)?.some(whole => isActiveOn(cluster.name, whole));

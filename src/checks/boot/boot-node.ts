@@ -37,23 +37,23 @@ export function patienceOf({ isThorough }: Pick<BootQuestion, 'isThorough'>): Mi
   return isThorough ? 30_000 : 7000;
 }
 
-export async function bootNodeOf(question: BootQuestion): Promise<BootNode> {
-  const { config, ports, signal } = question;
+export async function bootNodeOf(inputs: BootQuestion): Promise<BootNode> {
+  const { config, ports, signal } = inputs;
   const facts = look(config, ports, { signal, network: ports.network });
   const lastDaemon = lastOfTheCluster(facts.services) ?? facts.services[0] ?? bootUnit;
   const started = prerequisiteUnits(config).filter(unit => unit.started);
   const leaves = config.prerequisites.flatMap(({ spec }) => leavesOf(spec));
   return {
-    ...question,
+    ...inputs,
     ...facts,
     lastDaemon,
-    patience: patienceOf(question),
+    patience: patienceOf(inputs),
     isClusterUp: isUp(await facts.unit(lastDaemon)),
     startedByMuster: new Set(started.map(({ unit }) => unit)),
     iscsiLogins: new Set(
       leaves.flatMap(({ kind, settings }) => (kind === 'iscsi' ? settings.iscsi.toLowerCase() : [])),
     ),
-    lastBootRun: () => facts.once('last boot', question.lastBootRun),
+    lastBootRun: () => facts.once('last boot', inputs.lastBootRun),
     name: '',
     toRemove: '',
     lastBoot: () => Promise.resolve('never'),
@@ -72,10 +72,10 @@ export function findInReport({ spec }: Prerequisite, run: Report | undefined): R
 export function seenBy(prerequisite: Prerequisite, node: BootNode): BootNode {
   const { name, implicit } = prerequisite;
   const toRemove = implicit ? '' : `remove ${name} from the prerequisites`;
-  return { ...node, name, toRemove, lastBoot: dependsOn => resultAtLastBoot(prerequisite, dependsOn, node) };
+  return { ...node, name, toRemove, lastBoot: dependsOn => readResultAtLastBoot(prerequisite, dependsOn, node) };
 }
 
-async function resultAtLastBoot(
+async function readResultAtLastBoot(
   prerequisite: Prerequisite,
   dependsOn: readonly string[],
   node: BootNode,

@@ -26,7 +26,7 @@ import { protocolOf } from './running-corosync.ts';
 import { missingAccount } from './unit-settings.ts';
 
 /** Returns the variables that a unit would start with. Its files override `Environment=`. */
-export async function environmentOf(
+async function readSavedUnitEnvironment(
   unit: Pick<NeededUnit, 'sections'>,
   node: BootNode,
 ): Promise<ReadonlyMap<string, string>> {
@@ -39,7 +39,7 @@ export async function checkCorosyncOptions(node: BootNode): Promise<Outcome> {
   if (!node.services.includes(corosync)) return notApplicable;
   const unit = await readUnit(corosync, node);
   const [program = '', ...words] = startCommandsOf(unit).find(([first = '']) => /bin\/corosync$/.test(first)) ?? [];
-  const environment = await environmentOf(unit, node);
+  const environment = await readSavedUnitEnvironment(unit, node);
   const line = words.join(' ').replaceAll(/\$\{?(\w+)\}?/g, (_, name: string) => environment.get(name) ?? '');
   const options = line.split(/\s+/).filter(word => word !== '' && word !== '-f');
   // The prerequisite corosync-config tests corosync without options.
@@ -53,8 +53,8 @@ export async function checkCorosyncOptions(node: BootNode): Promise<Outcome> {
   const path = await corosyncConfPath(node.files);
   const text = (await node.files.read(path)) ?? '';
   const isAlarm = ({ exitCode }: CommandResult) => exitCode !== 0;
-  const question = { key: 'corosync options', paths: [program, path], values: options, isAlarm };
-  const result = await cachedDaily(question, node, () =>
+  const cacheRequest = { key: 'corosync options', paths: [program, path], values: options, isAlarm };
+  const result = await cachedDaily(cacheRequest, node, () =>
     runWithoutLogs([program, '-t', ...options], { path, text }, node),
   );
   if (result.exitCode === 0) return passed;
@@ -66,7 +66,7 @@ const subdaemons = ['based', 'fenced', 'execd', 'attrd', 'schedulerd', 'controld
 const reinstall = 'finish the upgrade, or reinstall its package';
 
 export async function checkLibraries(node: BootNode): Promise<Outcome> {
-  const helpers = node.services.includes(pacemaker) ? await subdaemonPaths(node) : [];
+  const helpers = node.services.includes(pacemaker) ? await findSubdaemonPaths(node) : [];
   const [gone] = await collect(helpers, async path => ((await isExecutable(path, node)) ? [] : [path]));
   if (gone !== undefined)
     return failed(alarm('would-not-start', `pacemaker needs ${gone}, which is missing or not executable`, reinstall));
@@ -118,7 +118,7 @@ async function checkKnetModules(folder: string, node: BootNode): Promise<Outcome
   return judgeLoading(await askOwner(['ldd', ...modules], node), node);
 }
 
-async function subdaemonPaths({ files }: BootNode): Promise<string[]> {
+async function findSubdaemonPaths({ files }: BootNode): Promise<string[]> {
   for (const folder of ['/usr/libexec/pacemaker', '/usr/lib/pacemaker']) {
     if ((await files.list(folder))?.some(name => subdaemons.includes(name)))
       return subdaemons.map(name => `${folder}/${name}`);
@@ -151,7 +151,7 @@ export async function checkCibAccess(node: BootNode): Promise<Outcome> {
 /** A site that always joins in standby has the variable in the running pacemaker too. */
 export async function checkStartState(node: BootNode): Promise<Outcome> {
   const unit = await readUnit(node.lastDaemon, node);
-  const state = (await environmentOf(unit, node)).get('PCMK_node_start_state');
+  const state = (await readSavedUnitEnvironment(unit, node)).get('PCMK_node_start_state');
   if (state?.toLowerCase() !== 'standby' || node.config.stack.standby !== 'keep') return passed;
   // Without a running pacemaker, the check of the changed files names a new variable.
   if (!node.isClusterUp) return notApplicable;

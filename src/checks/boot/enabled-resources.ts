@@ -23,18 +23,18 @@ interface ResourceUnit {
 
 /** Names each such unit that is enabled, also where muster has no proof of harm. */
 export async function checkResourceUnits(node: NodeFacts): Promise<Finding[]> {
-  const all = await resourceUnits(node);
-  return all.filter(({ unit }) => unit.unitFileState === 'enabled').map(findingOf);
+  const all = await listUnitsOfResources(node);
+  return all.filter(({ unit }) => unit.unitFileState === 'enabled').map(buildFinding);
 }
 
 export async function checkSecondStarts(node: BootNode): Promise<Outcome> {
-  return combine(await Promise.all((await resourceUnits(node)).map(pair => judgeUnit(pair, node))));
+  return combine(await Promise.all((await listUnitsOfResources(node)).map(pair => judgeUnit(pair, node))));
 }
 
-async function resourceUnits(node: NodeFacts): Promise<ResourceUnit[]> {
+async function listUnitsOfResources(node: NodeFacts): Promise<ResourceUnit[]> {
   const resources = (await node.cib())?.resources.filter(({ isInBundle }) => !isInBundle) ?? [];
   return collect(resources, async resource => {
-    const daemons = await collect(servicesRunBy(resource), name => daemonUnitsOf(name, node));
+    const daemons = await collect(servicesRunBy(resource), name => findDaemonUnits(name, node));
     const aliases = await Promise.all([...unitsOfResource(resource).filter(isUnitName), ...daemons].map(node.unit));
     const units = new Map(aliases.map(unit => [unit.id, unit]));
     return [...units.values()].map(unit => ({ resource, unit }));
@@ -42,7 +42,7 @@ async function resourceUnits(node: NodeFacts): Promise<ResourceUnit[]> {
 }
 
 /** Debian's postgresql.service runs nothing itself, so it matters only while it wants an instance. */
-async function daemonUnitsOf(name: string, node: NodeFacts): Promise<string[]> {
+async function findDaemonUnits(name: string, node: NodeFacts): Promise<string[]> {
   const [[program] = []] = startCommandsOf(await readUnit(name, node));
   if (!program?.endsWith('/true')) return [name];
   return (await node.unit(name)).wants.some(wanted => wanted.includes('@')) ? [name] : [];
@@ -57,7 +57,7 @@ async function judgeUnit(pair: ResourceUnit, node: BootNode): Promise<Outcome> {
   const isSame = startsUnitItself(resource) || (await sharesStockConfiguration(pair, node));
   if (isSame && !(await needsClusterStorage(unit.id, node)))
     return failed({
-      ...findingOf(pair),
+      ...buildFinding(pair),
       nextBoot: harmsPeers(`this node would start ${resource.id} while a peer runs it`),
     });
   if (await hasSurvivedProbe(pair, node)) return passed;
@@ -103,7 +103,7 @@ async function hasSurvivedProbe({ resource, unit }: ResourceUnit, node: BootNode
   return unit.activeEnterAt < (await node.unit(node.lastDaemon)).activeEnterAt;
 }
 
-function findingOf({ resource, unit }: ResourceUnit): Finding {
+function buildFinding({ resource, unit }: ResourceUnit): Finding {
   const { id, agent, isCloned } = resource;
   const isEnabled = ['enabled', 'generated'].includes(unit.unitFileState);
   const name = shellQuote(unit.id);

@@ -15,7 +15,7 @@ import { providerOf } from './shared-storage.ts';
  * systemd treats these file system types as network mounts even without `_netdev`, so their failure does not cause
  * emergency mode.
  */
-const ofNetwork = /^(fuse\.)?(gfs2?|ocfs2|lustre|nfs4?|cifs|smb3|ceph|glusterfs|sshfs|davfs)$/;
+const networkFstype = /^(fuse\.)?(gfs2?|ocfs2|lustre|nfs4?|cifs|smb3|ceph|glusterfs|sshfs|davfs)$/;
 
 export async function checkFstab(node: BootNode): Promise<Outcome> {
   const units = prerequisiteUnits(node.config).filter(({ alternative }) => !alternative);
@@ -31,8 +31,8 @@ async function checkLine(line: Mount, waiting: readonly Prerequisite[], node: Bo
   const stopsBoot = isVital(line) || (await isOptionIgnored(line, node));
   if (!stopsBoot && waiting.length === 0) return notApplicable;
 
-  const ofDevice = stopsBoot ? await faultOfDevice(line, node) : undefined;
-  const fault = ofDevice ?? (await faultOfOptions(line, node));
+  const deviceFault = stopsBoot ? await findDeviceFault(line, node) : undefined;
+  const fault = deviceFault ?? (await findOptionFault(line, node));
   if (fault === undefined)
     return (await fitsMountPoint(line, node)) ? passed : cannotKnow(`${mounts}, but only one of them is a folder`);
   // A node whose cluster is down may be an image without its storage.
@@ -70,16 +70,16 @@ async function fitsMountPoint(line: Mount, { files }: BootNode): Promise<boolean
 
 /** True if local-fs.target fails when the mount of this line fails. */
 export function isVital(line: Mount): boolean {
-  if (ofEveryBoot.test(line.path) || ofNetwork.test(line.type) || isNoauto(line) || isAutomount(line)) return false;
+  if (ofEveryBoot.test(line.path) || networkFstype.test(line.type) || isNoauto(line) || isAutomount(line)) return false;
   if (line.options.includes('x-systemd.required-by=local-fs.target')) return true;
   return !line.options.some(option => /^(nofail|_netdev|x-initrd\.mount)$/.test(option) || otherTarget.test(option));
 }
 
 type Fault = Readonly<Record<'words' | 'remedy', string>>;
 
-const correct = 'correct or remove that line, or add nofail to it';
+const correctLineRemedy = 'correct or remove that line, or add nofail to it';
 
-async function faultOfDevice(line: Mount, node: BootNode): Promise<Fault | undefined> {
+async function findDeviceFault(line: Mount, node: BootNode): Promise<Fault | undefined> {
   const { files } = node.ports;
   const device = deviceOf(line.source);
   // Without udev, as in a container, systemd waits for no device.
@@ -93,29 +93,29 @@ async function faultOfDevice(line: Mount, node: BootNode): Promise<Fault | undef
       words: `which only the resource ${resource.id} provides`,
       remedy: 'remove that line, and let the cluster mount it',
     };
-  if (!exists) return { words: 'which does not exist', remedy: correct };
+  if (!exists) return { words: 'which does not exist', remedy: correctLineRemedy };
   if (await isOnIscsi(device, node)) return { words: 'which needs iSCSI', remedy: 'add _netdev to that line' };
-  const outlook = await deviceOutlook(device, node);
-  return outlook.is === 'lost' ? { words: `but ${outlook.reason}`, remedy: outlook.remedy } : undefined;
+  const forecast = await deviceOutlook(device, node);
+  return forecast.is === 'lost' ? { words: `but ${forecast.reason}`, remedy: forecast.remedy } : undefined;
 }
 
 export const isBind = ({ options }: Mount): boolean => options.includes('bind') || options.includes('rbind');
 
 /** Mounts a tmpfs where no other process sees it, because only the kernel knows its options. muster touches no storage. */
-async function faultOfOptions(line: Mount, node: BootNode): Promise<Fault | undefined> {
+async function findOptionFault(line: Mount, node: BootNode): Promise<Fault | undefined> {
   const { source, type, options } = line;
   // systemd creates the missing source of a bind mount.
   if (isBind(line) || deviceOf(source) !== undefined) return undefined;
-  if (type === 'none') return { words: 'with neither a type nor the option bind', remedy: correct };
+  if (type === 'none') return { words: 'with neither a type nor the option bind', remedy: correctLineRemedy };
   if (/^(ext[234]|xfs|btrfs|vfat|iso9660|udf|squashfs)$/.test(type))
-    return (await node.files.type(source)) ? undefined : { words: 'which does not exist', remedy: correct };
+    return (await node.files.type(source)) ? undefined : { words: 'which does not exist', remedy: correctLineRemedy };
   if (type !== 'tmpfs') return undefined;
 
   const script = 'mkdir /run/trial; mount -n -t tmpfs -o "$1" tmpfs /run/trial';
   const { exitCode } = await askOwner(withEmptyRun(script, options.join()), node);
   return exitCode === 0
     ? undefined
-    : { words: `and the kernel refuses the options ${options.join()}`, remedy: correct };
+    : { words: `and the kernel refuses the options ${options.join()}`, remedy: correctLineRemedy };
 }
 
 /**

@@ -36,10 +36,10 @@ type Node = NodeFacts & Pick<BootNode, 'ports' | 'signal'>;
  */
 export function noteGoodStart(config: Config, ports: Ports, run?: Report): Promise<void> {
   const { signal } = new AbortController();
-  return writeNote({ ...look(config, ports), ports, signal }, run).catch(logError);
+  return writeRecord({ ...look(config, ports), ports, signal }, run).catch(logError);
 }
 
-async function writeNote(node: Node, run: Report | undefined): Promise<void> {
+async function writeRecord(node: Node, run: Report | undefined): Promise<void> {
   const last = lastOfTheCluster(node.services);
   if (last === undefined || !isUp(await node.unit(last))) return;
   const { invocationId: start } = await node.unit(node.services.includes(corosync) ? corosync : last);
@@ -48,19 +48,22 @@ async function writeNote(node: Node, run: Report | undefined): Promise<void> {
 
   // A later start does not change what its boot has proved.
   const isSameBoot = earlier?.bootId === bootId;
-  const boot = run && !isSameBoot ? await proofByRun(run, node) : await proofByNote(node);
-  const states = { ...(await unprovedRemovals(boot, isSameBoot, node)), ...(await provedStates(boot, node)) };
-  const note: Note = { schema: 'muster.good-start/1', start, bootId, states, boot };
-  await node.ports.files.write(goodStartPath, JSON.stringify(note), 0o600);
+  const boot = run && !isSameBoot ? await deriveProofFromRun(run, node) : await readStoredProof(node);
+  const states = {
+    ...(await findUnprovedRemovals(boot, isSameBoot, node)),
+    ...(await collectProvedStates(boot, node)),
+  };
+  const record: Note = { schema: 'muster.good-start/1', start, bootId, states, boot };
+  await node.ports.files.write(goodStartPath, JSON.stringify(record), 0o600);
 }
 
 async function readBootId({ files }: Node): Promise<string> {
   return (await files.read('/proc/sys/kernel/random/boot_id'))?.trim() ?? '';
 }
 
-async function proofByRun(run: Report, node: Node): Promise<BootProof> {
+async function deriveProofFromRun(run: Report, node: Node): Promise<BootProof> {
   const boot = bootOf(run);
-  if (boot === undefined || earlierOf(run)?.isOver) return proofByNote(node);
+  if (boot === undefined || earlierOf(run)?.isOver) return readStoredProof(node);
 
   const waitBeganAt = boot.waits.length > 0 ? node.ports.clock.now() - boot.tookMs : undefined;
   const unproved = unprovedAreas(run);
@@ -78,37 +81,37 @@ async function hasSystemdMountedAll(node: Node): Promise<boolean> {
 const withoutGoodStart: BootProof = { unproved: nothingProved('did not end with a good start by muster') };
 
 /** A boot from before the first note counts as proof, because muster knows nothing against it. */
-async function proofByNote(node: Node): Promise<BootProof> {
-  const note = await readNote(node);
-  if (note && note.bootId !== (await readBootId(node))) return withoutGoodStart;
-  return note?.boot ?? { unproved: {} };
+async function readStoredProof(node: Node): Promise<BootProof> {
+  const record = await readNote(node);
+  if (record && record.bootId !== (await readBootId(node))) return withoutGoodStart;
+  return record?.boot ?? { unproved: {} };
 }
 
-function whyUnproved(path: string, { unproved, serverWait }: BootProof): string | undefined {
+function explainUnproved(path: string, { unproved, serverWait }: BootProof): string | undefined {
   const area = areaOf(path);
   if (area === 'network') return unproved.network ?? serverWait;
   return area && unproved[area];
 }
 
 /** Only a boot proves that it can do without a file of the network. */
-async function unprovedRemovals(boot: BootProof, isSameBoot: boolean, node: Node): Promise<Note['states']> {
+async function findUnprovedRemovals(boot: BootProof, isSameBoot: boolean, node: Node): Promise<Note['states']> {
   const states: Note['states'] = {};
   for (const [path, state] of Object.entries((await readNote(node))?.states ?? {})) {
     if (areaOf(path) === undefined || (await node.files.entry(path))) continue;
-    const mayBeRepair = (await changeTimeOf(dirname(path), node.files)) > waitTimeOf(boot, node);
-    if (isSameBoot || mayBeRepair || whyUnproved(path, boot) !== undefined) states[path] = state;
+    const mayBeRepair = (await changeTimeOf(dirname(path), node.files)) > getWaitStartTime(boot, node);
+    if (isSameBoot || mayBeRepair || explainUnproved(path, boot) !== undefined) states[path] = state;
   }
   return states;
 }
 
 /** A file that this start has not proved keeps the state that an earlier one has. */
-async function provedStates(boot: BootProof, node: Node): Promise<Note['states']> {
+async function collectProvedStates(boot: BootProof, node: Node): Promise<Note['states']> {
   const earlier = await readNote(node);
   const states: Note['states'] = {};
   for (const input of await inputsOf(node)) {
     const isRead = (await node.files.type(input.path)) === 'directory' || (await isProved(input, boot, node));
     const kept = input.isCompared ? undefined : earlier?.states[input.path];
-    const state = isRead || (await isBaseline(input, earlier, node)) ? await stateOf(input, node) : kept;
+    const state = isRead || (await isBaseline(input, earlier, node)) ? await readFingerprint(input, node) : kept;
     if (state) states[input.path] = state;
   }
   return states;
@@ -126,62 +129,64 @@ async function isBaseline(input: Input, earlier: Note | undefined, node: Node): 
 }
 
 async function isProved(input: Input, boot: BootProof, node: Node): Promise<boolean> {
-  if (whyUnproved(input.path, boot) !== undefined || !(await isOlderThanStart(input, node))) return false;
-  return input.reader !== undefined || (await changeTimeOf(input.path, node.files)) <= waitTimeOf(boot, node);
+  if (explainUnproved(input.path, boot) !== undefined || !(await isOlderThanStart(input, node))) return false;
+  return input.reader !== undefined || (await changeTimeOf(input.path, node.files)) <= getWaitStartTime(boot, node);
 }
 
-function waitTimeOf({ waitBeganAt = Infinity }: BootProof, { ports }: Node): Milliseconds {
+function getWaitStartTime({ waitBeganAt = Infinity }: BootProof, { ports }: Node): Milliseconds {
   return wallTimeOf(waitBeganAt, ports.clock);
 }
 
 export async function checkChanges(node: BootNode): Promise<Outcome> {
-  const [note, inputs, daemon] = await Promise.all([readNote(node), inputsOf(node), node.unit(node.lastDaemon)]);
+  const [record, inputs, daemon] = await Promise.all([readNote(node), inputsOf(node), node.unit(node.lastDaemon)]);
   // Monitoring repeats the checks if one of these changes. The folders do when a program is removed.
   await Promise.all([...inputs.map(({ path }) => path), '/usr/bin', '/usr/sbin'].map(path => node.files.entry(path)));
-  if (note === undefined && !node.isClusterUp && daemon.activeEnterAt === 0)
+  if (record === undefined && !node.isClusterUp && daemon.activeEnterAt === 0)
     return cannotKnow('muster has not seen the cluster run on this node');
 
-  const { states = {} } = note ?? {};
-  const boot = await proofByNote(node);
+  const { states = {} } = record ?? {};
+  const boot = await readStoredProof(node);
   const canCompare = (await hasPeers(node)) ? (await runningRing(node)) !== undefined : isUp(await node.unit(corosync));
   const open = inputs.filter(({ isCompared }) => !isCompared || !canCompare);
   const changed = await collect(open, async input =>
-    (await isProved(input, boot, node)) || (await isAsNoted(input, note, node)) ? [] : [input.path],
+    (await isProved(input, boot, node)) || (await matchesRecord(input, record, node)) ? [] : [input.path],
   );
   const others = Object.keys(states).filter(path => !inputs.some(input => input.path === path));
   const removed = await collect(others, async path => ((await node.files.entry(path)) ? [] : [path]));
 
-  const byReason = Map.groupBy(new Set([...changed, ...removed]), path => whyUnproved(path, boot));
-  return byReason.size === 0 ? passed : combine([...byReason].map(([reason, paths]) => doubtAbout(paths, reason)));
+  const byReason = Map.groupBy(new Set([...changed, ...removed]), path => explainUnproved(path, boot));
+  return byReason.size === 0 ? passed : combine([...byReason].map(([reason, paths]) => describeChanges(paths, reason)));
 }
 
-function doubtAbout(paths: readonly string[], whyBootIsNoProof: string | undefined): Outcome {
+function describeChanges(paths: readonly string[], whyBootIsNoProof: string | undefined): Outcome {
   const names = joinNames(paths, mostNamed);
   if (whyBootIsNoProof !== undefined)
     return cannotKnow(`no boot has proved ${names}, because the last one ${whyBootIsNoProof}`);
   return cannotKnow(`${names} ${paths.length === 1 ? 'has' : 'have'} changed since the last good start`);
 }
 
-async function isAsNoted(input: Input, note: Note | undefined, node: Node): Promise<boolean> {
-  const noted = note?.states[input.path];
+async function matchesRecord(input: Input, record: Note | undefined, node: Node): Promise<boolean> {
+  const recorded = record?.states[input.path];
   // The daemons write into their folders, so the time of a folder says nothing.
-  if (noted === undefined && (await node.files.type(input.path)) === 'directory') return true;
-  if ((await stateOf(input, node)) === (noted ?? '')) return true;
+  if (recorded === undefined && (await node.files.type(input.path)) === 'directory') return true;
+  if ((await readFingerprint(input, node)) === (recorded ?? '')) return true;
   // Version 0.4.0 has noted scripts and files of the network in this form.
-  return note?.boot === undefined && noted === (await stateOf({ ...input, unchecked: withoutLayout }, node));
+  return (
+    record?.boot === undefined && recorded === (await readFingerprint({ ...input, unchecked: withoutLayout }, node))
+  );
 }
 
 /** Compares the saved key with the one that the running corosync has read from `runningPath` at its start. */
 export async function compareKey(key: Input, runningPath: string, node: Node): Promise<'same' | 'other' | 'unproved'> {
   if (key.path === runningPath && (await isOlderThanStart(key, node))) return 'same';
-  const [note, { invocationId }] = await Promise.all([readNote(node), node.unit(corosync)]);
-  const noted = note?.start === invocationId ? note.states[runningPath] : undefined;
-  if (noted === undefined) return 'unproved';
-  return noted === (await stateOf(key, node)) ? 'same' : 'other';
+  const [record, { invocationId }] = await Promise.all([readNote(node), node.unit(corosync)]);
+  const recorded = record?.start === invocationId ? record.states[runningPath] : undefined;
+  if (recorded === undefined) return 'unproved';
+  return recorded === (await readFingerprint(key, node)) ? 'same' : 'other';
 }
 
 /** Returns the owner and mode of a folder, or a digest. The state of a file without an unchecked part is empty. */
-async function stateOf({ path, unchecked }: Input, { files, saved }: Node): Promise<string> {
+async function readFingerprint({ path, unchecked }: Input, { files, saved }: Node): Promise<string> {
   const entry = await files.entry((await files.realPath(path)) ?? path);
   if (entry?.type === 'directory') return unchecked(`${entry.owner} ${entry.mode.toString(8)}`);
   const text = entry?.type === 'file' ? await saved.read(path, undefined, bytes => bytes.toString('latin1')) : '';
@@ -191,17 +196,17 @@ async function stateOf({ path, unchecked }: Input, { files, saved }: Node): Prom
 
 export async function isOlderThanStart({ path, reader }: Pick<Input, 'path' | 'reader'>, node: Node): Promise<boolean> {
   if ((await node.files.type(path)) === undefined) return false;
-  return (await changeTimeOf(path, node.files)) <= (await readAt(reader, node));
+  return (await changeTimeOf(path, node.files)) <= (await findLastReadTime(reader, node));
 }
 
 /** Programs such as cloud-init write files during the boot, so its end counts. */
-async function readAt(reader: string | undefined, node: Node): Promise<Milliseconds> {
+async function findLastReadTime(reader: string | undefined, node: Node): Promise<Milliseconds> {
   const { clock } = node.ports;
-  const bootEnd = (await node.unit('multi-user.target')).activeEnterAt || clock.now();
-  if (reader === undefined) return wallTimeOf(bootEnd, clock);
+  const multiUserReachedAt = (await node.unit('multi-user.target')).activeEnterAt || clock.now();
+  if (reader === undefined) return wallTimeOf(multiUserReachedAt, clock);
 
   const unit = await node.unit(reader);
   const hasStarted = isUp(unit) || (unit.activeEnterAt > 0 && unit.activeState !== 'failed');
   if (node.services.includes(reader)) return hasStarted ? wallTimeOf(unit.activeEnterAt, clock) : -Infinity;
-  return wallTimeOf(Math.max(bootEnd, hasStarted ? unit.activeEnterAt : 0), clock);
+  return wallTimeOf(Math.max(multiUserReachedAt, hasStarted ? unit.activeEnterAt : 0), clock);
 }

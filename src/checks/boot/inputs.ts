@@ -46,7 +46,7 @@ interface Group {
   readonly roots: readonly string[];
 }
 
-const ofNetwork: readonly Group[] = [
+const networkGroups: readonly Group[] = [
   { unchecked: uncheckedUdevRules, roots: ['/etc/udev/rules.d'] },
   {
     unchecked: (text, path) => uncheckedNetwork(path, text),
@@ -80,40 +80,40 @@ const covered: Group = {
 /** Returns undefined for a file that needs no boot to be proved. */
 export function areaOf(path: string): Area | undefined {
   if (path === fstabPath) return 'mounts';
-  const roots = ofNetwork.flatMap(group => group.roots);
+  const roots = networkGroups.flatMap(group => group.roots);
   return roots.some(root => `${path}/`.startsWith(`${root}/`)) ? 'network' : undefined;
 }
 
 export async function inputsOf(node: NodeFacts): Promise<Input[]> {
-  const ofBoot = await collect([...ofNetwork, covered], async ({ unchecked, roots }) =>
+  const bootInputs = await collect([...networkGroups, covered], async ({ unchecked, roots }) =>
     (await filesBelow(roots, node.files)).map((path): Input => ({ path, unchecked: text => unchecked(text, path) })),
   );
   const reader = lastOfTheCluster(node.services) ?? corosync;
   const logs = logFilesOf((await readCorosyncConf(node.files)) ?? '');
   const keys = await filesBelow(['/etc/pacemaker/authkey', '/etc/corosync/qdevice'], node.files);
-  const ofDaemons = [...keys, ...stateFolders].map(path => ({ path, reader, unchecked: String }));
-  const ofLogs = logs.filter(isPlainPath).map(log => ({ path: dirname(log), unchecked: nothing }));
+  const daemonInputs = [...keys, ...stateFolders].map(path => ({ path, reader, unchecked: String }));
+  const logInputs = logs.filter(isPlainPath).map(log => ({ path: dirname(log), unchecked: nothing }));
   return [
-    ...(await inputsOfCorosync(node)),
-    ...(await neededUnits(node)).flatMap(inputsOfUnit),
-    ...(await optionalServices(node)).flatMap(inputsOfUnit),
-    ...ofDaemons,
-    ...ofLogs,
-    ...ofBoot,
+    ...(await listCorosyncInputs(node)),
+    ...(await neededUnits(node)).flatMap(listUnitInputs),
+    ...(await readOptionalServices(node)).flatMap(listUnitInputs),
+    ...daemonInputs,
+    ...logInputs,
+    ...bootInputs,
     { path: fstabPath, unchecked: text => uncheckedFstab(text, awaitedUnits(node.config)) },
-    ...(await dropInsOfMuster(node)),
+    ...(await listMusterDropIns(node)),
   ];
 }
 
 /** Leaves out the drop-ins that `muster install` writes. */
-async function dropInsOfMuster({ files }: NodeFacts): Promise<Input[]> {
+async function listMusterDropIns({ files }: NodeFacts): Promise<Input[]> {
   const paths = await filesBelow([`/etc/systemd/system/${bootUnit}.d`], files);
   return paths
     .filter(path => !/-(enabled|muster|sandbox)\.conf$/.test(path))
     .map(path => ({ path, unchecked: uncheckedUnit }));
 }
 
-async function inputsOfCorosync(node: NodeFacts): Promise<Input[]> {
+async function listCorosyncInputs(node: NodeFacts): Promise<Input[]> {
   if (!node.services.includes(corosync)) return [];
   const paths = [await corosyncConfPath(node.files), '/etc/hosts', '/etc/hostname'];
   return [
@@ -131,7 +131,7 @@ export async function keyInput({ files }: NodeFacts): Promise<Input> {
 
 type SavedUnit = Pick<NeededUnit, 'name' | 'paths' | 'sections'>;
 
-async function optionalServices(node: NodeFacts): Promise<SavedUnit[]> {
+async function readOptionalServices(node: NodeFacts): Promise<SavedUnit[]> {
   const needed = (await neededUnits(node)).map(({ name }) => name);
   const awaited = [...awaitedUnits(node.config, { beforeCorosync: true })];
   const names = awaited.filter(name => name.endsWith('.service') && !needed.includes(name));
@@ -139,11 +139,11 @@ async function optionalServices(node: NodeFacts): Promise<SavedUnit[]> {
 }
 
 /** The units and programs of packages are left to the checks, so that a routine upgrade causes no doubt. */
-function inputsOfUnit(unit: SavedUnit): Input[] {
-  const isOfSite = (path: string) => isPlainPath(path) && /^\/(etc|opt|root|home|usr\/local)\//.test(path);
+function listUnitInputs(unit: SavedUnit): Input[] {
+  const isSiteFile = (path: string) => isPlainPath(path) && /^\/(etc|opt|root|home|usr\/local)\//.test(path);
   const programs = startCommandsOf(unit).map(([program = '']) => program);
   const inputs = (paths: readonly string[], unchecked: Input['unchecked']) =>
-    paths.filter(isOfSite).map(path => ({ path, reader: unit.name, unchecked }));
+    paths.filter(isSiteFile).map(path => ({ path, reader: unit.name, unchecked }));
   return [
     ...inputs(unit.paths, uncheckedUnit),
     ...inputs(environmentFilesOf(unit), uncheckedEnvironment),

@@ -12,7 +12,7 @@ import { clusterOf, predecessorsOf } from './placement.ts';
 import { resolvePath, tracePath } from './resolve-path.ts';
 import { providersOf } from './shared-storage.ts';
 
-const ofPackages = /^\/(usr|s?bin|lib(64)?)\//;
+const packagePath = /^\/(usr|s?bin|lib(64)?)\//;
 /** These agents bring only what their parameters name. ZFS keeps its mount points in the pool. */
 const predictableAgent = /^(stonith|ocf:(heartbeat|pacemaker|linbit)):(?!ZFS$|anything$)/;
 
@@ -25,7 +25,7 @@ export async function judgeMissingPath(path: string, id: string, finding: Judged
   if (mount) return cannotKnow(`${id} needs ${labelOf(mount)}, which is not mounted; see: muster status`);
 
   const opaque = (await absentPredecessors(id, node)).find(({ agent }) => !predictableAgent.test(agent));
-  if (opaque && !ofPackages.test(await resolvePath(path, node)))
+  if (opaque && !packagePath.test(await resolvePath(path, node)))
     return cannotKnow(`${id} needs ${path}, which is missing here unless ${opaque.id} provides it`);
   return failed(finding);
 }
@@ -36,17 +36,17 @@ export function comesLater(id: string): Outcome {
 
 /** True if a resource that does not run here provides the path, or an earlier one names a vacant place above it. */
 export async function comesWithResource(path: string, id: string, node: BootNode): Promise<boolean> {
-  if ((await notRunningHere(await providersOf(path, node), node)).length > 0) return true;
+  if ((await filterNotRunningHere(await providersOf(path, node), node)).length > 0) return true;
 
   const places = await tracePath(path, node);
-  for (const named of await collect(await absentPredecessors(id, node), earlier => pathsNamedBy(earlier, node))) {
+  for (const named of await collect(await absentPredecessors(id, node), earlier => listNamedPaths(earlier, node))) {
     const place = await resolvePath(named, node);
-    if (places.includes(place) && (await isVacant(place, node))) return true;
+    if (places.includes(place) && (await isMissingOrEmpty(place, node))) return true;
   }
   return false;
 }
 
-async function isVacant(path: string, { files }: BootNode): Promise<boolean> {
+async function isMissingOrEmpty(path: string, { files }: BootNode): Promise<boolean> {
   const type = await files.type(path);
   return type === undefined || (type === 'directory' && (await files.list(path))?.length === 0);
 }
@@ -55,17 +55,17 @@ export function pathParameters({ parameters }: Resource): string[] {
   return [...parameters.values()].filter(value => value.startsWith('/'));
 }
 
-async function pathsNamedBy(resource: Resource, node: BootNode): Promise<string[]> {
+async function listNamedPaths(resource: Resource, node: BootNode): Promise<string[]> {
   const ofUnits = await collect(unitsOfResource(resource), async unit => (await readService(unit, node)).paths);
   return [...pathParameters(resource), ...ofUnits];
 }
 
 /** Returns the resources that start before this one, and do not run here now. */
 export async function absentPredecessors(id: string, node: BootNode): Promise<Resource[]> {
-  return notRunningHere(predecessorsOf(id, await node.cib()), node);
+  return filterNotRunningHere(predecessorsOf(id, await node.cib()), node);
 }
 
-async function notRunningHere(resources: readonly Resource[], node: BootNode): Promise<Resource[]> {
+async function filterNotRunningHere(resources: readonly Resource[], node: BootNode): Promise<Resource[]> {
   const cluster = await clusterOf(node);
   if (cluster === undefined) return [...resources];
   const running = resources.filter(({ id }) => runsOn(cluster.name, id, cluster.scene.view));

@@ -34,15 +34,15 @@ export function neededUnits(node: NodeFacts): Promise<NeededUnit[]> {
       found.set(name, unit);
       for (const other of await requirementsOf(unit, node)) await add(other, { ...need, requiredBy: name });
     };
-    for (const [name, need] of await needsOf(node)) await add(name, need);
+    for (const [name, need] of await listDirectNeeds(node)) await add(name, need);
     return [...found.values()];
   });
 }
 
-async function needsOf(node: NodeFacts): Promise<(readonly [unit: string, Need])[]> {
-  const vital = new Set(vitalPrerequisites(node.config));
+async function listDirectNeeds(node: NodeFacts): Promise<(readonly [unit: string, Need])[]> {
+  const blocking = new Set(vitalPrerequisites(node.config));
   const awaited = prerequisiteUnits(node.config).filter(
-    one => vital.has(one.prerequisite) && !one.alternative && one.state !== 'inactive',
+    unit => blocking.has(unit.prerequisite) && !unit.alternative && unit.state !== 'inactive',
   );
   const known = await unitPaths(node);
   // Pacemaker's class `service` stands for an init script or a unit.
@@ -62,7 +62,7 @@ async function needsOf(node: NodeFacts): Promise<(readonly [unit: string, Need])
 export const unitPaths = (node: NodeFacts): Promise<Map<string, string>> =>
   node.once('unit files', () => pathsIn(foldersOf('system'), node.saved));
 
-async function foldersNamed(names: readonly string[], node: NodeFacts): Promise<string[]> {
+async function findFolders(names: readonly string[], node: NodeFacts): Promise<string[]> {
   const known = await unitPaths(node);
   return names.filter(name => known.has(name)).flatMap(name => foldersOf('system').map(folder => `${folder}/${name}`));
 }
@@ -71,19 +71,19 @@ export async function readUnit(name: string, node: NodeFacts): Promise<Pick<Need
   const known = await unitPaths(node);
   const names = [...new Set([name, name.replace(/@.*\./, '@.')])];
   const dropIns = await dropInsIn(
-    await foldersNamed(
-      [...names, 'service'].map(one => `${one}.d`),
+    await findFolders(
+      [...names, 'service'].map(unit => `${unit}.d`),
       node,
     ),
     node.saved,
   );
-  const paths = [...names.flatMap(one => known.get(one) ?? []).slice(0, 1), ...dropIns];
+  const paths = [...names.flatMap(unit => known.get(unit) ?? []).slice(0, 1), ...dropIns];
   return { paths, sections: await readSections(paths, node.saved) };
 }
 
 export async function requirementsOf({ name, sections }: NeededUnit, node: NodeFacts): Promise<string[]> {
   const written = ['Requires', 'BindsTo', 'Requisite'].flatMap(key => valuesOf(sections, 'Unit', key));
-  const linked = await pathsIn(await foldersNamed([`${name}.requires`], node), node.saved);
+  const linked = await pathsIn(await findFolders([`${name}.requires`], node), node.saved);
   return [...written.flatMap(list => list.split(/\s+/)), ...linked.keys()];
 }
 

@@ -30,7 +30,7 @@ export function resourcesForThisNode(node: BootNode): Promise<Resource[]> {
       (await node.cib())?.resources.filter(({ isDisabled, isInBundle }) => !isDisabled && !isInBundle) ?? [];
     const cluster = await clusterOf(node);
     if (cluster === undefined) return enabled;
-    return enabled.filter(({ id }) => hostsFor(id, cluster.scene).some(({ name }) => name === cluster.name));
+    return enabled.filter(({ id }) => listAllowedHosts(id, cluster.scene).some(({ name }) => name === cluster.name));
   });
 }
 
@@ -69,10 +69,10 @@ export function predecessorsOf(id: string, cib: Cib | undefined): Resource[] {
 export async function mayRunOnPeer({ id }: Resource, node: BootNode): Promise<boolean> {
   const cluster = await clusterOf(node);
   if (cluster === undefined) return ((await node.cib())?.nodes.length ?? 0) > 1;
-  return hostsFor(id, cluster.scene).some(({ name }) => name !== cluster.name);
+  return listAllowedHosts(id, cluster.scene).some(({ name }) => name !== cluster.name);
 }
 
-function hostsFor(id: string, scene: Scene): CrmNode[] {
+function listAllowedHosts(id: string, scene: Scene): CrmNode[] {
   const [resource] = scene.byName.get(id) ?? [];
   if (resource === undefined || needsDisabled(resource, scene)) return [];
   return scene.hosts.filter(host => isMeantFor(host, resource, scene));
@@ -80,6 +80,6 @@ function hostsFor(id: string, scene: Scene): CrmNode[] {
 
 function needsDisabled(resource: WholeResource, scene: Scene): boolean {
   const needed = new Set([resource]);
-  for (const each of needed) for (const [primary] of primariesOf(each, scene)) needed.add(primary);
+  for (const dependent of needed) for (const [primary] of primariesOf(dependent, scene)) needed.add(primary);
   return [...needed].some(({ isDisabled }) => isDisabled);
 }

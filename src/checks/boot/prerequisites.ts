@@ -40,12 +40,12 @@ export function isOfCorosync({ spec }: Prerequisite): boolean {
   return spec.kind === 'corosync-config';
 }
 
-function programsOf({ spec }: Prerequisite): string[] {
+function listPrograms({ spec }: Prerequisite): string[] {
   return leavesOf(spec).flatMap(({ kind, settings }) => (kind === 'command' ? settings.command[0] : []));
 }
 
 function hasCommand(prerequisite: Prerequisite): boolean {
-  return programsOf(prerequisite).length > 0;
+  return listPrograms(prerequisite).length > 0;
 }
 
 export function checkPrerequisites(node: BootNode): Promise<Outcome> {
@@ -57,7 +57,7 @@ export function checkPrerequisites(node: BootNode): Promise<Outcome> {
 export async function checkCommands(node: BootNode): Promise<Outcome> {
   const entries = vitalPrerequisites(node.config).filter(hasCommand);
   // This makes each program an input of the check.
-  const paths = entries.flatMap(programsOf).filter(program => program.startsWith('/'));
+  const paths = entries.flatMap(listPrograms).filter(program => program.startsWith('/'));
   await settleAll(paths.map(path => node.files.entry(path)));
   return predictAll(entries, node);
 }
@@ -76,10 +76,10 @@ export function checkOptionalPrerequisites(node: BootNode): Promise<Outcome> {
 /** Gives the findings of a check about prerequisites their effect. Only an error is an alarm. */
 export function ofPrerequisites(check: FindingCheck): (node: NodeFacts) => Promise<Outcome> {
   return async node => {
-    const vital = new Set(vitalPrerequisites(node.config).map(({ name }) => name));
+    const blocking = new Set(vitalPrerequisites(node.config).map(({ name }) => name));
     const outcomes = (await check(node)).map((finding): Outcome => {
       const { prerequisite = '', severity } = finding;
-      if (!vital.has(prerequisite)) return passedWith(finding);
+      if (!blocking.has(prerequisite)) return passedWith(finding);
       if (severity === 'error') return failed({ ...finding, nextBoot: waitsForPrerequisite(prerequisite) });
       return cannotKnowEffect(finding);
     });
@@ -93,32 +93,36 @@ async function predictAll(entries: readonly Prerequisite[], node: BootNode): Pro
 
 async function predict(entry: Prerequisite, node: BootNode): Promise<Outcome> {
   try {
-    const seen = seenBy(entry, node);
-    const outlook = await within(outlookOf(entry, seen), node.patience, node.ports.clock, node.signal);
-    if (outlook === timedOut) return unfinished(doubtAbout(entry, `no answer within ${formatDuration(node.patience)}`));
-    return await judge(entry, outlook, seen);
+    const context = seenBy(entry, node);
+    const forecast = await within(forecastPrerequisite(entry, context), node.patience, node.ports.clock, node.signal);
+    if (forecast === timedOut)
+      return unfinished(createDoubt(entry, `no answer within ${formatDuration(node.patience)}`));
+    return await judgeForecast(entry, forecast, context);
   } catch (error) {
     node.signal.throwIfAborted();
-    const doubt = doubtAbout(entry, messageOf(error));
+    const doubt = createDoubt(entry, messageOf(error));
     return error instanceof CannotKnowError ? cannotKnow(doubt) : unfinished(doubt);
   }
 }
 
-async function judge(entry: Prerequisite, outlook: Outlook, node: BootNode): Promise<Outcome> {
+async function judgeForecast(entry: Prerequisite, forecast: Outlook, node: BootNode): Promise<Outcome> {
   const { name, required, implicit } = entry;
-  if (outlook.is === 'returns') return passed;
-  if (outlook.is === 'unknown') {
+  if (forecast.is === 'returns') return passed;
+  if (forecast.is === 'unknown') {
     // Only a boot can show what sets up such a thing, and a new installation has had none.
     const isNew = !required && (await node.lastBoot([])) === 'never';
-    return isNew ? passedWithLimit(`what sets up ${name} at boot`) : cannotKnow(doubtAbout(entry, outlook.reason));
+    return isNew ? passedWithLimit(`what sets up ${name} at boot`) : cannotKnow(createDoubt(entry, forecast.reason));
   }
-  if (!required) return cannotKnow(doubtAbout(entry, `${outlook.reason}; ${outlook.remedy}`));
+  if (!required) return cannotKnow(createDoubt(entry, `${forecast.reason}; ${forecast.remedy}`));
 
   const effect = { is: 'waits', names: [name], waiter: implicit ? 'corosync' : 'muster' } as const;
-  return failed({ ...alarm(outlook.code, `${name}: ${outlook.reason}`, outlook.remedy, effect), prerequisite: name });
+  return failed({
+    ...alarm(forecast.code, `${name}: ${forecast.reason}`, forecast.remedy, effect),
+    prerequisite: name,
+  });
 }
 
-function doubtAbout({ name, required }: Prerequisite, doubt: string): Doubt {
+function createDoubt({ name, required }: Prerequisite, doubt: string): Doubt {
   if (required) return { doubt, prerequisite: name };
   return { doubt: `${name} (optional): ${doubt}`, summary: `this node may start without ${name}` };
 }
@@ -130,33 +134,33 @@ function isProbed({ required }: Prerequisite, part: ConditionSpec): boolean {
   return required || !leavesOf(part).some(({ kind }) => intrusiveKinds.includes(kind));
 }
 
-async function outlookOf(entry: Prerequisite, node: BootNode): Promise<Outlook> {
+async function forecastPrerequisite(entry: Prerequisite, node: BootNode): Promise<Outlook> {
   const { spec, polling } = entry;
-  async function ofPart(part: PartSpec): Promise<Outlook> {
-    const own = part as ConditionSpec;
-    const isCombined = partsOf(own).length > 0 && own.kind !== 'not';
-    const outlook = await forecastPrerequisiteByKind(own, node, ofPart);
-    if (outlook.is === 'lost' || outlook.ifUnmetNow === 'harmless' || isCombined || !isProbed(entry, own))
-      return outlook;
+  async function forecastPart(part: PartSpec): Promise<Outlook> {
+    const partSpec = part as ConditionSpec;
+    const isCombined = partsOf(partSpec).length > 0 && partSpec.kind !== 'not';
+    const forecast = await forecastPrerequisiteByKind(partSpec, node, forecastPart);
+    if (forecast.is === 'lost' || forecast.ifUnmetNow === 'harmless' || isCombined || !isProbed(entry, partSpec))
+      return forecast;
 
-    const { status, reason, hint, reasonCode } = await conditionOf(own, polling, node.ports).look(node.signal);
+    const { status, reason, hint, reasonCode } = await conditionOf(partSpec, polling, node.ports).look(node.signal);
     // One crash says nothing about the next boot, and a crash loop has a check of its own.
-    if (status === 'met' || reasonCode === 'just-restarted') return outlook;
+    if (status === 'met' || reasonCode === 'just-restarted') return forecast;
     // If the prerequisite is unmet although the cluster runs, muster predicts a failed boot. If the cluster is down,
     // muster cannot tell, because the prerequisite may just be late, or this may be an image build without storage.
-    if (status === 'unknown' || !node.isClusterUp || outlook.ifUnmetNow === 'doubtful') return notKnown(reason);
+    if (status === 'unknown' || !node.isClusterUp || forecast.ifUnmetNow === 'doubtful') return notKnown(reason);
     const remedy = orRemove(hint ?? `repair that, and check it: muster check ${shellQuote(node.name)}`, node);
     return lost('unmet-now', `${reason}, although the cluster runs`, remedy);
   }
 
-  const outlook = await ofPart(spec);
-  return outlook.is === 'returns' && isProbed(entry, spec) ? unlessRefuted(entry, node) : outlook;
+  const forecast = await forecastPart(spec);
+  return forecast.is === 'returns' && isProbed(entry, spec) ? confirmByLastBoot(entry, node) : forecast;
 }
 
 /** An enabled unit may fail at each boot until somebody restarts it. A unit that is only slow raises no doubt. */
 const suspiciousWait: Milliseconds = 120_000;
 
-async function unlessRefuted(entry: Prerequisite, node: BootNode): Promise<Outlook> {
+async function confirmByLastBoot(entry: Prerequisite, node: BootNode): Promise<Outlook> {
   const run = await node.lastBootRun();
   const reported = findInReport(entry, run);
   if (run === undefined || reported === undefined) return returns;
@@ -167,9 +171,9 @@ async function unlessRefuted(entry: Prerequisite, node: BootNode): Promise<Outlo
 }
 
 async function hasUnitGoneDown({ name }: Prerequisite, node: BootNode): Promise<boolean> {
-  const own = prerequisiteUnits(node.config).filter(
+  const partSpec = prerequisiteUnits(node.config).filter(
     ({ prerequisite, state }) => prerequisite.name === name && state === 'active',
   );
-  const units = await Promise.all(own.map(({ unit }) => node.unit(unit)));
+  const units = await Promise.all(partSpec.map(({ unit }) => node.unit(unit)));
   return units.some(({ inactiveEnterAt }) => inactiveEnterAt > 0);
 }

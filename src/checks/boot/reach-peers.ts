@@ -46,10 +46,12 @@ export async function checkWayToPeers(node: BootNode): Promise<Outcome> {
   if (ring === undefined) return notApplicable;
 
   const prerequisite = node.config.prerequisites.find(isOfCorosync);
-  const seen = prerequisite ? { ...seenBy(prerequisite, node), toRemove: '' } : node;
+  const context = prerequisite ? { ...seenBy(prerequisite, node), toRemove: '' } : node;
   let outcome = passed;
   for (const { name, addresses } of ring.peers) {
-    const ways = [...addresses].map(([number, address]) => wayTo(address, ring.own.addresses.get(number), seen));
+    const ways = [...addresses].map(([number, address]) =>
+      forecastRingToPeer(address, ring.own.addresses.get(number), context),
+    );
     const known = await Promise.all(ways);
     // The check of the ring address has already said so if no ring gets its address.
     if (prerequisite && known.every(({ isAddressLost }) => isAddressLost)) continue;
@@ -67,7 +69,7 @@ export async function checkWayToPeers(node: BootNode): Promise<Outcome> {
 }
 
 /** A ring works only if both its address and its route come back. */
-async function wayTo(
+async function forecastRingToPeer(
   peer: string,
   own: string | undefined,
   node: BootNode,
@@ -77,7 +79,7 @@ async function wayTo(
   // Without a known manager, the last boot is the evidence, and the check of the ring address goes by that.
   if ((await savedSettingsOf(hop.link, node)) === undefined) return { outlook: returns };
 
-  const ofAddress = own === undefined ? returns : await addressOutlook(own, node);
-  if (ofAddress.is !== 'returns') return { outlook: ofAddress, isAddressLost: true };
+  const addressForecast = own === undefined ? returns : await addressOutlook(own, node);
+  if (addressForecast.is !== 'returns') return { outlook: addressForecast, isAddressLost: true };
   return { outlook: await networkOutlook(await routeTo(peer, hop, node), node) };
 }

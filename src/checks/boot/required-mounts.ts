@@ -15,7 +15,7 @@ import { isNeededHere, softenUnlessReliedOn } from './placement.ts';
 import { isMountPoint, resolvePath } from './resolve-path.ts';
 import { providerOf } from './shared-storage.ts';
 
-export interface RequiredMount {
+interface RequiredMount {
   readonly unit: NeededUnit;
   readonly mount: string;
 }

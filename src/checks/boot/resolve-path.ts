@@ -3,36 +3,36 @@ import { join } from 'node:path';
 import { readMountTable } from '../../cluster/mount-table.ts';
 import type { NodeFacts } from '../node-facts.ts';
 
-const mostLinks = 40;
+const maxSymlinks = 40;
 
 /** Returns each folder and link that the kernel passes, and last the resolved path. */
 export async function tracePath(path: string, node: NodeFacts): Promise<string[]> {
-  const names = namesIn(path);
-  const passed: string[] = [];
+  const names = splitPath(path);
+  const visited: string[] = [];
   let folder = '/';
   let links = 0;
   for (let name = names.shift(); name !== undefined; name = names.shift()) {
     const place = join(folder, name);
-    passed.push(place);
-    const target = links < mostLinks ? await linkTarget(place, node) : undefined;
+    visited.push(place);
+    const target = links < maxSymlinks ? await readLinkTarget(place, node) : undefined;
     if (target === undefined) {
       folder = place;
       continue;
     }
     links += 1;
-    names.unshift(...namesIn(target));
+    names.unshift(...splitPath(target));
     if (target.startsWith('/')) folder = '/';
   }
-  return [...passed, folder];
+  return [...visited, folder];
 }
 
 export async function resolvePath(path: string, node: NodeFacts): Promise<string> {
   return (await tracePath(path, node)).at(-1) ?? path;
 }
 
-const namesIn = (path: string): string[] => path.split('/').filter(name => name !== '');
+const splitPath = (path: string): string[] => path.split('/').filter(name => name !== '');
 
-function linkTarget(path: string, node: NodeFacts): Promise<string | undefined> {
+function readLinkTarget(path: string, node: NodeFacts): Promise<string | undefined> {
   return node.once(`target of ${path}`, async () => {
     // A mount point is never a link, and its server may be dead.
     if (await isMountPoint(path, node)) return undefined;

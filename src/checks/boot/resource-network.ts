@@ -17,22 +17,22 @@ import { nextHopTo, routeTo } from './routes.ts';
 
 export async function checkResourceNetwork(node: BootNode): Promise<Outcome> {
   const provided = clusterProvides(await node.cib()).filter(({ by }) => !by.isDisabled);
-  const sound = new Set<Outcome>();
+  const passedOutcomes = new Set<Outcome>();
   for (const { by } of provided) {
-    const ofTargets = targetsOf(by).map(host => checkTarget(host, by, provided, node));
-    for (const outcome of await Promise.all([checkInterface(by, provided, node), ...ofTargets])) {
-      if (outcome.status === 'passed') sound.add(outcome);
+    const targetChecks = listTargetHosts(by).map(host => checkTarget(host, by, provided, node));
+    for (const outcome of await Promise.all([checkInterface(by, provided, node), ...targetChecks])) {
+      if (outcome.status === 'passed') passedOutcomes.add(outcome);
       // The first doubt is enough, or a lost card would be named once for each of its floating addresses.
       else if ((await resourcesForThisNode(node)).some(({ id }) => id === by.id)) return outcome;
     }
   }
-  return combine([...sound]);
+  return combine([...passedOutcomes]);
 }
 
 const unread = passedWithLimit('networks of resources whose settings it cannot read');
 const unresolved = passedWithLimit('routes to hosts that only DNS knows');
 
-function targetsOf({ agent, parameters }: Resource): string[] {
+function listTargetHosts({ agent, parameters }: Resource): string[] {
   if (/:pingd?$/.test(agent)) return parameters.get('host_list')?.match(/\S+/g) ?? [];
   if (agent.startsWith('stonith:')) return ['ip', 'ipaddr'].flatMap(name => parameters.get(name) ?? []);
   return [];
@@ -48,7 +48,7 @@ async function checkInterface(resource: Resource, provided: readonly Provided[],
   const { id, agent, parameters } = resource;
   if (!/:(IPaddr2?|IPv6addr|ethmonitor)$/.test(agent)) return notApplicable;
   const { card, floating } = parseInterface(resource);
-  const link = card === '' ? await findLinkBeside(floating ?? '', provided, node) : card;
+  const link = card === '' ? await findLinkInSubnet(floating ?? '', provided, node) : card;
   if (link === undefined) {
     const mayComeWithResource = provided.some(({ links }) => links.length > 0);
     if (floating === undefined || mayComeWithResource) return notApplicable;
@@ -63,9 +63,9 @@ async function checkInterface(resource: Resource, provided: readonly Provided[],
     return cannotKnow(`${id}: its address ${floating} is also in ${saved.place}, so two nodes may get it`);
   // Unless it is told both, the agent takes the card and the mask from the route to its network.
   const needsOnlyCard = floating === undefined || (card !== '' && parameters.has('cidr_netmask'));
-  if (needsOnlyCard) return judge(id, { name: link, link, isIn: () => true }, node);
+  if (needsOnlyCard) return judgeRequirement(id, { name: link, link, isIn: () => true }, node);
   const route = await routeTo(floating, { link, via: undefined }, node);
-  return judge(id, { ...route, name: `the network of ${floating}` }, node);
+  return judgeRequirement(id, { ...route, name: `the network of ${floating}` }, node);
 }
 
 async function checkTarget(
@@ -84,7 +84,7 @@ async function checkTarget(
   const route = await routeTo(address, hop, node);
   const entry = node.config.prerequisites.find(({ spec }) => spec.kind === 'ping' && spec.settings.ping === host);
   const isProvedByBoot = entry !== undefined && (await networkOutlook(route, seenBy(entry, node))).is === 'returns';
-  return isProvedByBoot ? passed : judge(id, route, node);
+  return isProvedByBoot ? passed : judgeRequirement(id, route, node);
 }
 
 function setsRouteTo(address: string, { agent, parameters }: Resource): boolean {
@@ -93,14 +93,14 @@ function setsRouteTo(address: string, { agent, parameters }: Resource): boolean 
 }
 
 /** Finds the interface that has an address of the node's own in the network of a floating one. */
-async function findLinkBeside(
+async function findLinkInSubnet(
   floating: string,
   provided: readonly Provided[],
   node: BootNode,
 ): Promise<string | undefined> {
-  const ofCluster = new Set(provided.flatMap(({ addresses }) => addresses));
+  const clusterAddresses = new Set(provided.flatMap(({ addresses }) => addresses));
   return (await linksNow(node)).find(({ addresses }) =>
-    addresses.some(address => !ofCluster.has(address.local) && isInNetwork(address, floating)),
+    addresses.some(address => !clusterAddresses.has(address.local) && isInNetwork(address, floating)),
   )?.name;
 }
 
@@ -108,10 +108,10 @@ function needsNoSettings(link: string, provided: readonly Provided[]): boolean {
   return link === 'lo' || provided.some(({ links }) => links.includes(link));
 }
 
-async function judge(id: string, thing: NetworkThing, node: BootNode): Promise<Outcome> {
-  const saved = await savedSettingsOf(thing.link, node);
+async function judgeRequirement(id: string, requirement: NetworkThing, node: BootNode): Promise<Outcome> {
+  const saved = await savedSettingsOf(requirement.link, node);
   if (saved === undefined) return unread;
-  const judgement = await judgeSettings(thing, saved, node);
+  const judgement = await judgeSettings(requirement, saved, node);
   if (judgement.is === 'saved') return passed;
 
   // A doubt about the very settings with which this boot has set the interface up would never go away.

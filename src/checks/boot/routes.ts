@@ -12,7 +12,7 @@ import { askOwner } from '../../outlook/owners.ts';
 import { collect } from '../node-facts.ts';
 import type { BootNode } from './boot-node.ts';
 
-export interface NextHop {
+interface NextHop {
   readonly link: string;
   readonly via: string | undefined;
 }
@@ -26,7 +26,7 @@ export function nextHopTo(address: string, node: BootNode): Promise<NextHop | un
   });
 }
 
-const lengthOf = ({ prefix }: SavedRoute): number => Number(prefix.split('/')[1]);
+const getPrefixLength = ({ prefix }: SavedRoute): number => Number(prefix.split('/')[1]);
 
 /** Only the way that is in use is known to work, so any other saved one leaves a doubt. */
 export async function routeTo(address: string, { link, via }: NextHop, node: BootNode): Promise<NetworkThing> {
@@ -34,7 +34,7 @@ export async function routeTo(address: string, { link, via }: NextHop, node: Boo
   const leadsThere = ({ prefix }: SavedRoute): boolean => isInPrefix(address, prefix);
   const saved = await savedSettingsOf(link, node);
   const isUnchanged = saved === undefined || (await isUnchangedSinceStart(saved.folders, saved.manager, node));
-  const rivals = isUnchanged ? [] : (await routesBeside(link, node)).filter(leadsThere);
+  const competingRoutes = isUnchanged ? [] : (await readRoutesOfOtherLinks(link, node)).filter(leadsThere);
   const addresses = (await linksNow(node)).find(({ name }) => name === link)?.addresses ?? [];
   const hasDynamicAddress = addresses.some(({ local, dynamic }) => dynamic && familyOf(local) === family);
   // Routers announce themselves with a link-local address.
@@ -47,11 +47,11 @@ export async function routeTo(address: string, { link, via }: NextHop, node: Boo
     const isLearnt = learnsRoutes(settings);
     const own = routes.filter(leadsThere);
     if (own.length === 0 && isLearnt) return true;
-    if (own.length === 0) return hasOtherRoutes || rivals.length > 0 ? undefined : false;
+    if (own.length === 0) return hasOtherRoutes || competingRoutes.length > 0 ? undefined : false;
 
-    const longest = Math.max(...own.map(lengthOf));
-    if (rivals.some(route => lengthOf(route) >= longest)) return undefined;
-    const gateways = own.filter(route => lengthOf(route) === longest).map(route => route.via);
+    const longest = Math.max(...own.map(getPrefixLength));
+    if (competingRoutes.some(route => getPrefixLength(route) >= longest)) return undefined;
+    const gateways = own.filter(route => getPrefixLength(route) === longest).map(route => route.via);
     if (isUnchanged && gateways.includes(via)) return true;
     if (gateways.some(gateway => gateway !== via)) return undefined;
     if (via === undefined || isLearnt || isLinkLocal) return true;
@@ -63,7 +63,7 @@ export async function routeTo(address: string, { link, via }: NextHop, node: Boo
 }
 
 /** Returns the saved routes of the other interfaces that have an address. */
-async function routesBeside(link: string, node: BootNode): Promise<SavedRoute[]> {
+async function readRoutesOfOtherLinks(link: string, node: BootNode): Promise<SavedRoute[]> {
   const others = (await linksNow(node)).filter(
     ({ name, addresses }) =>
       name !== link && name !== 'lo' && addresses.some(({ local }) => !local.startsWith('fe80:')),

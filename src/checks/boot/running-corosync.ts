@@ -71,7 +71,7 @@ export async function runningRing(node: Node): Promise<Ring | undefined> {
   const own = members.find(({ id }) => id === settings.get('runtime.votequorum.this_node_id'));
   if (own === undefined || members.length < 2) return undefined;
   const ring = { settings, own, peers: members.filter(member => member !== own) };
-  return lastReload(settings) === 'none' ? ring : node.once('ring in use', () => asInUse(ring, node));
+  return lastReload(settings) === 'none' ? ring : node.once('ring in use', () => correctAfterReload(ring, node));
 }
 
 /** corosync reports the result since version 3.1. After a syntax error, the reload stays in progress for ever. */
@@ -85,7 +85,7 @@ export function lastReload(settings: Settings): 'none' | 'succeeded' | 'failed' 
 }
 
 /** After a reload, corosync shows the ports and the transport of the file, although it keeps those of its start. */
-async function asInUse(ring: Ring, node: Node): Promise<Ring> {
+async function correctAfterReload(ring: Ring, node: Node): Promise<Ring> {
   const settings = new Map(ring.settings);
   const [sockets, status] = await Promise.all([
     outputOf(['ss', '--no-header', '--numeric', '--processes', '--all', '--udp'], node),
@@ -97,7 +97,7 @@ async function asInUse(ring: Ring, node: Node): Promise<Ring> {
   // muster does not see the multicast group of the transport udp.
   let isSeen = transport === 'knet' || transport === 'udpu';
   for (const [number, address] of ring.own.addresses) {
-    const ports = openPorts(address, sockets);
+    const ports = parseOpenPorts(address, sockets);
     if (ports.length === 0) isSeen = false;
     // udpu also sends from ports that the kernel picks, which are higher.
     else if (!ports.includes(portOf(number, settings)))
@@ -110,7 +110,7 @@ async function asInUse(ring: Ring, node: Node): Promise<Ring> {
   return { ...ring, settings, doubt: 'muster cannot see what the reload of corosync has applied' };
 }
 
-function openPorts(address: string, sockets: string): number[] {
+function parseOpenPorts(address: string, sockets: string): number[] {
   const found = sockets.matchAll(/^\S+ +\d+ +\d+ +\[?([\da-f.:]+)\]?:(\d+) .*\(\("corosync",/gm);
   return [...found].filter(([, host = '']) => canonicalAddress(host) === address).map(([, , port]) => Number(port));
 }

@@ -38,12 +38,12 @@ export async function checkRingSettings(node: BootNode): Promise<Outcome> {
     return cannotKnow(`muster cannot compare ${path} with the running corosync`);
   if (await hasSeenNoPeer(node)) return cannotKnow('corosync has seen no other node since its start');
 
-  const saved = asSettings(conf, running);
+  const saved = parseSavedSettings(conf, running);
   const joining = ring ? await checkJoining(conf, saved, ring, node) : passed;
   if (joining.status !== 'passed' || (await isOlderThanStart({ path, reader: corosync }, node))) return joining;
 
   if (ring?.doubt !== undefined) return cannotKnow(`${path} has changed, and ${ring.doubt}`);
-  const differing = unjudgedDifferences(saved, running);
+  const differing = listUnjudgedDifferences(saved, running);
   return differing.length === 0
     ? passed
     : cannotKnow(`${path} differs from the running corosync in ${shortList(differing)}`);
@@ -51,18 +51,20 @@ export async function checkRingSettings(node: BootNode): Promise<Outcome> {
 
 /** The node joins over any ring that stays as it is, but corosync may refuse to start with the other. */
 async function checkJoining(conf: string, saved: Settings, ring: Ring, node: BootNode): Promise<Outcome> {
-  const ofRings = await Promise.all([...ring.own.addresses.keys()].map(number => ringFault(number, saved, ring, node)));
-  const ofAllRings = ofRings.includes(undefined) ? undefined : ofRings[0];
-  const fault = protocolFault(saved, ring) ?? (await identityFault(conf, ring, node)) ?? ofAllRings;
+  const ringFaults = await Promise.all(
+    [...ring.own.addresses.keys()].map(number => findRingFault(number, saved, ring, node)),
+  );
+  const faultOnAllRings = ringFaults.includes(undefined) ? undefined : ringFaults[0];
+  const fault = findProtocolFault(saved, ring) ?? (await findIdentityFault(conf, ring, node)) ?? faultOnAllRings;
   const remedy = 'undo that change, or make it on all nodes and restart their corosync together';
   if (fault !== undefined) return failed(alarm('would-not-join', fault, remedy, waitsForPeers(namesOf(ring.peers))));
 
-  const ofOneRing = ofRings.find(Boolean);
-  return ofOneRing === undefined ? passed : cannotKnow(ofOneRing);
+  const firstFault = ringFaults.find(Boolean);
+  return firstFault === undefined ? passed : cannotKnow(firstFault);
 }
 
 /** Gives the settings of the file the keys that the running corosync has for them. */
-function asSettings(conf: string, running: Settings): Settings {
+function parseSavedSettings(conf: string, running: Settings): Settings {
   const entries = confSections(conf).flatMap(({ path, values }, place) => {
     let prefix = path;
     if (path === 'nodelist.node') prefix += `.${place}`;
@@ -80,24 +82,28 @@ function asSettings(conf: string, running: Settings): Settings {
   return new Map([...entries, ...outside]);
 }
 
-function differs(setting: string, saved: string | number | undefined, running: string | number | undefined): string {
+function describeDifference(
+  setting: string,
+  saved: string | number | undefined,
+  running: string | number | undefined,
+): string {
   return `corosync.conf has ${setting} ${saved ?? 'unset'}, but the cluster runs with ${running ?? 'none'}`;
 }
 
-function protocolFault(saved: Settings, { settings, peers, doubt }: Ring): string | undefined {
-  const [then, now] = [protocolOf(saved), protocolOf(settings)];
+function findProtocolFault(saved: Settings, { settings, peers, doubt }: Ring): string | undefined {
+  const [afterReboot, now] = [protocolOf(saved), protocolOf(settings)];
   // Even a reload that applies nothing removes the keys that its file lacks.
   const isKnown = (name: string) => doubt === undefined || now[name] !== 'none';
-  const key = Object.keys(now).find(name => now[name] !== then[name] && isKnown(name));
-  if (key !== undefined) return differs(key, then[key], now[key]);
+  const key = Object.keys(now).find(name => now[name] !== afterReboot[name] && isKnown(name));
+  if (key !== undefined) return describeDifference(key, afterReboot[key], now[key]);
 
   // corosync exits if a peer has a newer file than its own.
   const version = Number(saved.get('totem.config_version') ?? 0);
   const newest = Math.max(...peers.map(({ id }) => Number(settings.get(`runtime.members.${id}.config_version`) ?? 0)));
-  return version > 0 && version < newest ? differs('config_version', version, newest) : undefined;
+  return version > 0 && version < newest ? describeDifference('config_version', version, newest) : undefined;
 }
 
-async function identityFault(
+async function findIdentityFault(
   conf: string,
   { own, peers, settings }: Ring,
   { files }: BootNode,
@@ -114,20 +120,20 @@ async function identityFault(
     : `with the name ${hostname} of /etc/hostname, this node would get the nodeid ${id} instead of ${own.id}`;
 }
 
-async function ringFault(
+async function findRingFault(
   ring: number,
   saved: Settings,
   { settings, own, peers }: Ring,
   node: BootNode,
 ): Promise<string | undefined> {
   if (portOf(ring, saved) !== portOf(ring, settings))
-    return differs('mcastport', portOf(ring, saved), portOf(ring, settings));
-  const [then, now] = [saved, settings].map(side => side.get(`totem.interface.${ring}.knet_transport`) ?? 'udp');
-  if (then !== now) return differs('knet_transport', then, now);
-  return (await Promise.all([own, ...peers].map(member => addressFault(member, ring, saved, node)))).find(Boolean);
+    return describeDifference('mcastport', portOf(ring, saved), portOf(ring, settings));
+  const [afterReboot, now] = [saved, settings].map(side => side.get(`totem.interface.${ring}.knet_transport`) ?? 'udp');
+  if (afterReboot !== now) return describeDifference('knet_transport', afterReboot, now);
+  return (await Promise.all([own, ...peers].map(member => findAddressFault(member, ring, saved, node)))).find(Boolean);
 }
 
-async function addressFault(
+async function findAddressFault(
   { id, name, addresses }: Member,
   ring: number,
   saved: Settings,
@@ -137,7 +143,7 @@ async function addressFault(
   if (host === undefined || running === undefined) return undefined;
   const literal = canonicalAddress(host);
   if (literal !== undefined)
-    return literal === running ? undefined : differs(`for ${name} the address`, literal, running);
+    return literal === running ? undefined : describeDifference(`for ${name} the address`, literal, running);
 
   const answer = await node.ports.network.resolve(
     { name: host, type: undefined, server: undefined },
@@ -173,7 +179,7 @@ const judgedKeys = [
 const derivedKeys = /\.(bindnetaddr|mcastaddr|watchdog_timeout)$/;
 
 /** Returns the keys that differ, and of which muster cannot tell what they do to a start. */
-function unjudgedDifferences(saved: Settings, running: Settings): string[] {
+function listUnjudgedDifferences(saved: Settings, running: Settings): string[] {
   const keys = new Set([...saved.keys(), ...[...running.keys()].filter(key => !derivedKeys.test(key))]);
   const differing = [...keys].filter(
     key => saved.get(key) !== running.get(key) && !judgedKeys.some(judged => judged.test(key)),

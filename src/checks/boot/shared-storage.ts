@@ -69,7 +69,7 @@ export async function checkSharedStorage(node: BootNode): Promise<Outcome> {
   return combine(await Promise.all(checking));
 }
 
-function findingOf({ id }: Resource, action: string, remedy: string): Judged {
+function buildFinding({ id }: Resource, action: string, remedy: string): Judged {
   const message = `the boot would ${action}, which belongs to the resource ${id}`;
   return alarm(
     'boot-takes-storage',
@@ -79,26 +79,26 @@ function findingOf({ id }: Resource, action: string, remedy: string): Judged {
   );
 }
 
-async function proved(finding: Judged, resource: Resource, node: BootNode): Promise<Outcome> {
-  return (await mayRunOnPeer(resource, node)) ? failed(finding) : unproved(finding);
+async function failIfPeerMayRun(finding: Judged, resource: Resource, node: BootNode): Promise<Outcome> {
+  return (await mayRunOnPeer(resource, node)) ? failed(finding) : warnWithoutProof(finding);
 }
 
-function unproved(finding: Judged): Outcome {
+function warnWithoutProof(finding: Judged): Outcome {
   return combine([passedWith(withoutEffect(finding)), cannotKnow(finding.message)]);
 }
 
 async function checkFileSystem(resource: Resource, node: BootNode): Promise<Outcome> {
   const lines = await fstabOf(node);
-  for (const mount of [...lines, ...(await mountUnits(node))]) {
+  for (const mount of [...lines, ...(await readSiteMountUnits(node))]) {
     if (!(await isSameStorage(mount, resource, node))) continue;
     const remedy = await remedyIfMountedAtBoot(mount, lines.includes(mount), node);
     if (remedy === undefined) continue;
-    const finding = findingOf(resource, `mount ${mount.path}`, remedy);
+    const finding = buildFinding(resource, `mount ${mount.path}`, remedy);
     // The mount fails if its device comes only with the cluster, as with DRBD.
     const device = deviceOf(mount.source);
     return device && (await comesWithCluster(device, resource, node))
-      ? unproved(finding)
-      : proved(finding, resource, node);
+      ? warnWithoutProof(finding)
+      : failIfPeerMayRun(finding, resource, node);
   }
   return passed;
 }
@@ -109,7 +109,7 @@ async function comesWithCluster(device: string, { id }: Resource, node: BootNode
   return predecessorsOf(id, await node.cib()).some(({ agent }) => /:(iscsi|openstack-cinder-volume)$/.test(agent));
 }
 
-function mountUnits(node: BootNode): Promise<Mount[]> {
+function readSiteMountUnits(node: BootNode): Promise<Mount[]> {
   return node.once('mount units of the site', async () => {
     const own = [...(await unitPaths(node))].filter(
       ([name, path]) => name.endsWith('.mount') && path.startsWith('/etc/'),
@@ -170,8 +170,8 @@ async function judgeAutoactivation(group: string, resource: Resource, node: Boot
 
   const remedy =
     'list only the local groups under auto_activation_volume_list in /etc/lvm/lvm.conf, and rebuild the initramfs';
-  const finding = findingOf(resource, `activate the volume group ${group}`, remedy);
-  if ((await outputOf(vgs('vg_systemid'), node)).trim() === '') return proved(finding, resource, node);
+  const finding = buildFinding(resource, `activate the volume group ${group}`, remedy);
+  if ((await outputOf(vgs('vg_systemid'), node)).trim() === '') return failIfPeerMayRun(finding, resource, node);
   // LVM refuses a group with the system id of a peer, and the peer takes that over during an orderly reboot.
   const message = `after a crash, the boot may activate the volume group ${group} of the resource ${resource.id}`;
   return passedWith({ ...withoutEffect(finding), message });
@@ -198,7 +198,9 @@ async function checkPool(resource: Resource, node: BootNode): Promise<Outcome> {
   const pool = resource.parameters.get('pool') ?? '';
   const cache = (await node.saved.read('/etc/zfs/zpool.cache')) ?? '';
   const importedBy = async (unit: string, remedy: string): Promise<Outcome> =>
-    (await runsAtBoot(unit, node)) ? unproved(findingOf(resource, `import the pool ${pool}`, remedy)) : passed;
+    (await runsAtBoot(unit, node))
+      ? warnWithoutProof(buildFinding(resource, `import the pool ${pool}`, remedy))
+      : passed;
 
   // The scan runs only if the cache is empty. In the cache, a name follows its length.
   if (cache === '')

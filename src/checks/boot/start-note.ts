@@ -17,7 +17,7 @@ const bootSchema = z.object({
   unitFiles: z.optional(z.array(z.string())),
 });
 
-const noteSchema = z.object({
+const recordSchema = z.object({
   schema: z.literal('muster.good-start/1'),
   /** The invocation id of the corosync, or else pacemaker_remote, that has started with these files. */
   start: z.string(),
@@ -27,7 +27,7 @@ const noteSchema = z.object({
   boot: z.optional(bootSchema),
 });
 
-export type Note = z.infer<typeof noteSchema>;
+export type Note = z.infer<typeof recordSchema>;
 export type BootProof = z.infer<typeof bootSchema>;
 export type Area = keyof BootProof['unproved'];
 
@@ -35,6 +35,6 @@ export type Area = keyof BootProof['unproved'];
 export function readNote(node: NodeFacts): Promise<Note | undefined> {
   return node.once('good start', async () => {
     const text = await node.saved.read(goodStartPath);
-    return text === undefined ? undefined : noteSchema.safeParse(parseJson(text)).data;
+    return text === undefined ? undefined : recordSchema.safeParse(parseJson(text)).data;
   });
 }

@@ -18,7 +18,7 @@ import type { BootNode } from './boot-node.ts';
 
 export async function checkStarter(node: BootNode): Promise<Outcome> {
   if (!(await startsAtBoot('multi-user.target', node)))
-    return nobody(
+    return failAsDisabled(
       'the default target of systemd does not lead to multi-user.target',
       'systemctl set-default multi-user.target',
     );
@@ -26,17 +26,20 @@ export async function checkStarter(node: BootNode): Promise<Outcome> {
   const { unitFileState, loadState } = await node.unit(bootUnit);
   if (unitFileState === 'enabled' && loadState === 'loaded') {
     if (!(await isClusterDisabled(node.config, { files: node.files, systemd: node }))) return passed;
-    return unlessScripted('the cluster is disabled on this node', enableCluster(node.config.services), node);
+    return failUnlessScriptStarts('the cluster is disabled on this node', enableCluster(node.config.services), node);
   }
   if (await startsAtBoot(node.lastDaemon, node)) return passedWith(withoutMuster);
-  return unlessScripted(`neither ${bootUnit} nor ${node.lastDaemon} is enabled`, 'muster install', node);
+  return failUnlessScriptStarts(`neither ${bootUnit} nor ${node.lastDaemon} is enabled`, 'muster install', node);
 }
 
 /** muster cannot tell whether a script reaches its line, so a start script leaves the verdict open. */
-async function unlessScripted(message: string, command: string, node: BootNode): Promise<Outcome> {
+async function failUnlessScriptStarts(message: string, command: string, node: BootNode): Promise<Outcome> {
   // The search reads every unit and script of the boot, which monitoring should not pay for each minute.
   if (!node.isThorough)
-    return nobody(message, command, { is: 'disabled', summary: 'neither systemd nor muster would start the cluster' });
+    return failAsDisabled(message, command, {
+      is: 'disabled',
+      summary: 'neither systemd nor muster would start the cluster',
+    });
 
   const found = await findOtherStarters(node, { clock: node.ports.clock, signal: node.signal });
   const summary = 'a script or a timer may start the cluster without muster';
@@ -45,11 +48,14 @@ async function unlessScripted(message: string, command: string, node: BootNode):
   if (doubts.length > 0)
     return combine([passedWith(withoutMuster), ...doubts.map(doubt => cannotKnow({ doubt, summary }))]);
 
-  if (found.unexplained === undefined && found.failures.length === 0) return nobody(message, command);
-  return nobody(message, command, { is: 'disabled', summary: 'nothing that muster can see would start the cluster' });
+  if (found.unexplained === undefined && found.failures.length === 0) return failAsDisabled(message, command);
+  return failAsDisabled(message, command, {
+    is: 'disabled',
+    summary: 'nothing that muster can see would start the cluster',
+  });
 }
 
-function nobody(message: string, command: string, nextBoot: Effect = { is: 'disabled' }): Outcome {
+function failAsDisabled(message: string, command: string, nextBoot: Effect = { is: 'disabled' }): Outcome {
   const remedy = `to start it at boot: ${command}`;
   return failed({ code: 'not-at-boot', severity: 'note', message, remedy, nextBoot });
 }
@@ -67,10 +73,10 @@ export function withoutService(unit: string, { services }: NodeFacts): Effect {
 
 export async function checkServicesLoad(node: BootNode): Promise<Outcome> {
   const parts = vitalServices(node.config).map(async unit => {
-    const outlook = await whyUnusable(await node.unit(unit), node);
-    if (outlook === undefined || outlook.is === 'returns') return passed;
-    if (outlook.is === 'unknown') return cannotKnow(outlook.reason);
-    return failed(alarm(outlook.code, outlook.reason, outlook.remedy, withoutService(unit, node)));
+    const forecast = await whyUnusable(await node.unit(unit), node);
+    if (forecast === undefined || forecast.is === 'returns') return passed;
+    if (forecast.is === 'unknown') return cannotKnow(forecast.reason);
+    return failed(alarm(forecast.code, forecast.reason, forecast.remedy, withoutService(unit, node)));
   });
   return combine(await Promise.all(parts));
 }

@@ -59,16 +59,16 @@ async function judgeRefusal(unit: NeededUnit, lines: readonly string[], node: Bo
   if (refusal === undefined) return passed;
   const message = `systemd would refuse to start ${name}: ${refusal.split(job).at(-1)?.replace(/\.$/, '') ?? ''}`;
   const remedy = `correct or restore that unit, and check it: systemd-analyze verify ${shellQuote(name)}`;
-  return unitAlarm(unit, alarm('would-not-start', message, remedy, effect), node);
+  return raiseUnitAlarm(unit, alarm('would-not-start', message, remedy, effect), node);
 }
 
-async function unitAlarm(unit: NeededUnit, finding: Judged, node: BootNode): Promise<Outcome> {
+async function raiseUnitAlarm(unit: NeededUnit, finding: Judged, node: BootNode): Promise<Outcome> {
   if (unit.resource === undefined) return failed(finding);
   return (await isNeededHere(unit, node)) ? softenUnlessReliedOn(failed(finding), unit.resource, node) : notApplicable;
 }
 
 /** Matches the units that the cluster may need without naming them. */
-const groundwork = /^muster|^(basic|sysinit|sockets|(local|remote)-fs.*|network.*)\.target$|\.mount$/;
+const implicitDependency = /^muster|^(basic|sysinit|sockets|(local|remote)-fs.*|network.*)\.target$|\.mount$/;
 
 /** systemd breaks a cycle by dropping any one of its jobs, and its choice differs from boot to boot. */
 async function judgeCycle(lines: readonly string[], units: readonly NeededUnit[], node: BootNode): Promise<Outcome> {
@@ -77,11 +77,11 @@ async function judgeCycle(lines: readonly string[], units: readonly NeededUnit[]
     .flatMap(line => line.match(/\S+(?=\/(start|verify-active))/g) ?? []);
   const members = [...new Set(jobs)].sort();
   const hit = units.find(({ name }) => members.includes(name));
-  if (hit === undefined && !members.some(name => groundwork.test(name))) return passed;
+  if (hit === undefined && !members.some(name => implicitDependency.test(name))) return passed;
 
   const message = `the start order has a cycle, so systemd would drop one of these jobs: ${members.join(', ')}`;
   if (hit === undefined) return cannotKnow(message);
-  return unitAlarm(
+  return raiseUnitAlarm(
     hit,
     alarm('would-not-start', message, 'remove one After= or Before= between these units', hit.effect),
     node,

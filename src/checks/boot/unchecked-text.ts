@@ -7,7 +7,7 @@ import { ofEveryBoot } from '../../outlook/mounts.ts';
 import { isBind, isVital } from './fstab.ts';
 
 /** Only blanks and tabs are layout, because the owners take a no-break space for a letter. */
-function linesOf(text: string): string[] {
+function splitLines(text: string): string[] {
   const lines = text.split(/\r?\n/).map(line => line.replaceAll(/[ \t]+/g, ' ').replaceAll(/^ | $/g, ''));
   return lines.filter((line, index) => !/^([#;]|$)/.test(line) || isContinued(lines[index - 1]));
 }
@@ -21,7 +21,7 @@ function isWholeLine(index: number, lines: readonly string[]): boolean {
 }
 
 export function withoutLayout(text: string): string {
-  return linesOf(text).join('\n');
+  return splitLines(text).join('\n');
 }
 
 /** The interpreter, the indentation and the line ends of a script all count. */
@@ -33,7 +33,7 @@ export function uncheckedScript(text: string): string {
 }
 
 export function uncheckedUdevRules(text: string): string {
-  return linesOf(text)
+  return splitLines(text)
     .filter(line => /\b(NAME|SYMLINK)[+:]?=/.test(line))
     .join('\n');
 }
@@ -57,16 +57,16 @@ const harmless = [
   ...['MemoryAccounting', 'TasksAccounting', 'IOAccounting', 'IPAccounting', 'IOWeight'],
 ];
 const coveredKeys: ReadonlySet<string> = new Set([...judgedBySystemd, ...harmless]);
-const ofUnitSection = /^(Requi|BindsTo|Conflicts|Condition|Assert|DefaultDependencies)/;
+const unitSectionKey = /^(Requi|BindsTo|Conflicts|Condition|Assert|DefaultDependencies)/;
 
 /** systemd ignores a setting in the wrong section, so a line outside its usual section is given with that section. */
 export function uncheckedUnit(text: string): string {
-  const lines = linesOf(text);
+  const lines = splitLines(text);
   const unchecked: string[] = [];
   let section = '[]';
   for (const [index, line] of lines.entries()) {
     const key = /^(\w+) ?=/.exec(line)?.[1] ?? '';
-    const usualSection = ofUnitSection.test(key) ? '[Unit]' : '[Service]';
+    const usualSection = unitSectionKey.test(key) ? '[Unit]' : '[Service]';
     const isWhole = isWholeLine(index, lines);
     if (isWhole && /^\[(Unit|Service|Install)\]$/.test(line)) section = line;
     else if (!isWhole || !coveredKeys.has(key)) unchecked.push(section === usualSection ? line : section + line);
@@ -78,7 +78,7 @@ export function uncheckedUnit(text: string): string {
 const coveredVariable = /^(COROSYNC_OPTIONS|PCMK_(debug|log|trace|blackbox)\w*)=([^"']*|"[^"]*"|'[^']*')$/;
 
 export function uncheckedEnvironment(text: string): string {
-  return linesOf(text)
+  return splitLines(text)
     .filter((line, index, lines) => !coveredVariable.test(line) || !isPlain(line) || !isWholeLine(index, lines))
     .join('\n');
 }

@@ -10,16 +10,16 @@ import { isUnitName } from '../../systemd/unit-name.ts';
 import { foldersOf } from '../../systemd/unit-text.ts';
 
 /** Matches muster's own units and drop-ins, which an upgrade writes again. */
-const ofMuster = /\/(parked-by-)?muster[-.@]|-muster[\w-]*\.conf$/;
+const musterUnitFile = /\/(parked-by-)?muster[-.@]|-muster[\w-]*\.conf$/;
 const linkFolder = /\.(wants|requires)$/;
 
 /** Leaves out the daemons of the cluster, because they start after all prerequisites. */
 export async function listUnitFiles(files: Files): Promise<string[]> {
   const paths = await filesBelow([unitFolder], files);
-  return paths.filter(path => !ofMuster.test(path) && !clusterSoftware.includes(unitOf(path)));
+  return paths.filter(path => !musterUnitFile.test(path) && !clusterSoftware.includes(pathToUnitName(path)));
 }
 
-function unitOf(path: string): string {
+function pathToUnitName(path: string): string {
   return dirname(path).endsWith('.d') ? basename(dirname(path), '.d') : basename(path);
 }
 
@@ -35,13 +35,13 @@ export async function mayHaveLostUnit(
   if (atBoot?.some(path => !paths.includes(path))) return true;
   if (atBoot === undefined) {
     const folders = ((await files.list(unitFolder)) ?? []).map(name => `${unitFolder}/${name}`);
-    const ofLinks = folders.filter(folder => linkFolder.test(folder) && !ofMuster.test(folder));
-    if ((await Promise.all(ofLinks.map(isChanged))).includes(true)) return true;
+    const linkFolders = folders.filter(folder => linkFolder.test(folder) && !musterUnitFile.test(folder));
+    if ((await Promise.all(linkFolders.map(isChanged))).includes(true)) return true;
   }
 
   for (const path of paths.filter(file => !linkFolder.test(dirname(file)))) {
     if (!(await isChanged(path))) continue;
-    const name = unitOf(path);
+    const name = pathToUnitName(path);
     if (!isUnitName(name) || name.includes('@.')) return true;
     if ((await existedAtBoot(name, atBoot ?? paths, files)) && (await mayRunAtBoot(name, node))) return true;
   }
@@ -51,8 +51,8 @@ export async function mayHaveLostUnit(
 async function existedAtBoot(name: string, atBoot: readonly string[], files: Files): Promise<boolean> {
   const ownFile = `${unitFolder}/${name}`;
   if (atBoot.includes(ownFile) || name.includes('@')) return true;
-  const [own, ...ofPackages] = await Promise.all(foldersOf('system').map(folder => files.entry(`${folder}/${name}`)));
-  return own === undefined || ofPackages.some(Boolean);
+  const [own, ...packaged] = await Promise.all(foldersOf('system').map(folder => files.entry(`${folder}/${name}`)));
+  return own === undefined || packaged.some(Boolean);
 }
 
 /** udev or D-Bus may start a static unit. */

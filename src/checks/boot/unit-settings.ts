@@ -27,11 +27,11 @@ export async function checkUnitSettings(node: BootNode): Promise<Outcome> {
 }
 
 async function judgeUnit(unit: NeededUnit, node: BootNode): Promise<Outcome> {
-  if ((await faultsOf(unit, node)).length === 0) return passed;
+  if ((await findFaults(unit, node)).length === 0) return passed;
   if (!(await isNeededHere(unit, node))) return notApplicable;
 
   // The storage may have arrived while muster asked the cluster, so only a second look counts.
-  const outcomes = await Promise.all((await faultsOf(unit, node)).map(fault => judgeFault(fault, unit, node)));
+  const outcomes = await Promise.all((await findFaults(unit, node)).map(fault => judgeFault(fault, unit, node)));
   return outcomes.find(({ status }) => status === 'failed') ?? combine(outcomes);
 }
 
@@ -50,21 +50,21 @@ async function judgeFault({ words, path }: Fault, unit: NeededUnit, node: BootNo
   return node.isClusterUp ? failed(finding) : cannotKnow(message);
 }
 
-async function faultsOf(unit: NeededUnit, node: BootNode): Promise<Fault[]> {
+async function findFaults(unit: NeededUnit, node: BootNode): Promise<Fault[]> {
   const setting = (key: string) => valuesOf(unit.sections, 'Service', key);
   if (['RootDirectory', 'RootImage'].flatMap(setting).length > 0) return [];
-  const conditions = await unmetConditions(unit, node);
+  const conditions = await findFailingConditions(unit, node);
   // systemd skips such a unit, and still starts one that requires it.
   const isSkipped = conditions.some(({ words }) => words.startsWith('Condition'));
   if (isSkipped && unit.requiredBy !== undefined && !node.services.includes(unit.name)) return [];
 
-  const faults = [...conditions, ...(await missingFiles(unit, node))];
+  const faults = [...conditions, ...(await findMissingFiles(unit, node))];
   if (setting('DynamicUser').length > 0) return faults;
   const account = await missingAccount(setting('User').at(-1), setting('Group').at(-1), node);
   return account === undefined ? faults : [...faults, { words: account }];
 }
 
-function missingFiles(unit: NeededUnit, node: BootNode): Promise<Fault[]> {
+function findMissingFiles(unit: NeededUnit, node: BootNode): Promise<Fault[]> {
   const setting = (key: string) => valuesOf(unit.sections, 'Service', key);
   const programs = startCommandsOf(unit).map(([program = '']) => program);
   const makesFolders = ['StateDirectory', 'RuntimeDirectory'].flatMap(setting).length > 0;
@@ -87,8 +87,8 @@ async function isVolatile(path: string, node: BootNode): Promise<boolean> {
 
 /** True for a file in /run or /tmp that the unit has named only since the boot, and that nothing would make again. */
 async function isMadeByHand(path: string, { name, paths }: NeededUnit, node: BootNode): Promise<boolean> {
-  const bootEnd = wallTimeOf((await node.unit('multi-user.target')).activeEnterAt, node.ports.clock);
-  const isNew = async (file: string) => ((await node.files.entry(file))?.changedAt ?? 0) > bootEnd;
+  const multiUserReachedAt = wallTimeOf((await node.unit('multi-user.target')).activeEnterAt, node.ports.clock);
+  const isNew = async (file: string) => ((await node.files.entry(file))?.changedAt ?? 0) > multiUserReachedAt;
   const edits = await Promise.all(paths.filter(file => file.startsWith('/etc/')).map(isNew));
   return edits.includes(true) && (await isNew(path)) && (await pathOutlook(path, node, name)).is === 'lost';
 }
@@ -108,7 +108,7 @@ export async function missingAccount(
   return undefined;
 }
 
-function unmetConditions({ sections }: NeededUnit, node: BootNode): Promise<Fault[]> {
+function findFailingConditions({ sections }: NeededUnit, node: BootNode): Promise<Fault[]> {
   const all = settingsIn(sections, 'Unit').filter(([key]) => /^(Condition|Assert)/.test(key));
   // An empty value clears all earlier conditions.
   return collect(

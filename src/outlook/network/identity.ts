@@ -40,7 +40,7 @@ export function hasName({ names }: Identity, patterns: readonly string[]): boole
   );
 }
 
-export function hasMac({ macs }: Identity, written: readonly string[]): boolean {
+export function hasMac({ macs }: Identity, candidates: readonly string[]): boolean {
   const digits = (mac: string) => mac.toLowerCase().replaceAll(/[^\da-f]/g, '');
-  return written.some(mac => macs.map(digits).includes(digits(mac)));
+  return candidates.some(mac => macs.map(digits).includes(digits(mac)));
 }

@@ -14,13 +14,13 @@ import {
 const manager = 'networking.service';
 const place = '/etc/network/interfaces';
 /** ifupdown2 and ifupdown-ng have the same commands with other output, and lack this script. */
-const marks = ['/usr/libexec/ifupdown/settle-dad.sh', '/lib/ifupdown/settle-dad.sh'];
+const markerScripts = ['/usr/libexec/ifupdown/settle-dad.sh', '/lib/ifupdown/settle-dad.sh'];
 
 /** Returns undefined if ifupdown does not manage the interface now, and does not run at boot. */
 export async function ifupdownSettings(link: string, node: RunningNode): Promise<SavedSettings | undefined> {
   const { files } = node.ports;
-  if (!(await Promise.all(marks.map(path => files.type(path)))).includes('file')) return undefined;
-  const isCurrent = namesOf(link, (await files.read('/run/network/ifstate')) ?? '').length > 0;
+  if (!(await Promise.all(markerScripts.map(path => files.type(path)))).includes('file')) return undefined;
+  const isCurrent = pickLinkAndAliases(link, (await files.read('/run/network/ifstate')) ?? '').length > 0;
   if (!isCurrent && !(await runsAtBoot(manager, node))) return undefined;
 
   const clients = [
@@ -37,23 +37,23 @@ export async function ifupdownSettings(link: string, node: RunningNode): Promise
     folders: ['/etc/network'],
     isCurrent,
     hasLease,
-    ...(await rehearse(link, node)),
+    ...(await dryRunIfup(link, node)),
   };
 }
 
 /** Picks the interface and its aliases, such as `eth0:1`, from a list. */
-function namesOf(link: string, list: string): string[] {
+function pickLinkAndAliases(link: string, list: string): string[] {
   return list.split('\n').filter(name => name.split(/[:=]/)[0] === link);
 }
 
-async function rehearse(link: string, node: RunningNode): Promise<Partial<SavedSettings>> {
-  const staysDown = (words: string, isRefusal = false): Partial<SavedSettings> => ({
-    obstacle: { reason: `ifupdown would not set up ${link}: ${words}`, remedy: `correct ${place}`, isRefusal },
+async function dryRunIfup(link: string, node: RunningNode): Promise<Partial<SavedSettings>> {
+  const staysDown = (detail: string, isRefusal = false): Partial<SavedSettings> => ({
+    obstacle: { reason: `ifupdown would not set up ${link}: ${detail}`, remedy: `correct ${place}`, isRefusal },
   });
   // ifquery fails for a mistake about any interface, while the boot goes on with the others.
   const listed = await askOwner(['ifquery', '--list'], node);
-  const plugged = namesOf(link, await listHotplugged(node));
-  const names = [...plugged, ...namesOf(link, listed.stdout)];
+  const plugged = pickLinkAndAliases(link, await listHotplugged(node));
+  const names = [...plugged, ...pickLinkAndAliases(link, listed.stdout)];
   if (names.length === 0 && listed.exitCode === 0) return staysDown(`it has no line "auto ${link}"`);
 
   const planned = await askOwner(['ifup', '--no-act', '--force', ...(names.length > 0 ? names : [link])], node);
@@ -62,9 +62,9 @@ async function rehearse(link: string, node: RunningNode): Promise<Partial<SavedS
   if (plugged.length === 0 && !(await runsAtBoot(manager, node))) return { obstacle: notStarted(manager, link) };
 
   const commands = `${planned.stderr}\n${planned.stdout}`;
-  const missing = await missingBeforeAddress(commands, node);
+  const missing = await findMissingPreUpPath(commands, node);
   if (missing !== undefined) return staysDown(`a pre-up line needs ${missing}, which does not exist`);
-  return addressingOf(commands, link);
+  return parseAddressing(commands, link);
 }
 
 async function listHotplugged(node: RunningNode): Promise<string> {
@@ -73,7 +73,7 @@ async function listHotplugged(node: RunningNode): Promise<string> {
 }
 
 /** ifup gives up at the first command that fails. */
-async function missingBeforeAddress(commands: string, { ports }: RunningNode): Promise<string | undefined> {
+async function findMissingPreUpPath(commands: string, { ports }: RunningNode): Promise<string | undefined> {
   const lines = commands
     .slice(0, Math.max(0, commands.indexOf('run-parts')))
     .split('\n')
@@ -91,7 +91,7 @@ function maskToLength(mask: string): string {
   return /^1*0*$/.test(bits) ? String(bits.lastIndexOf('1') + 1) : mask;
 }
 
-function addressingOf(commands: string, link: string): Addressing {
+function parseAddressing(commands: string, link: string): Addressing {
   const isForLink = (line: string): boolean =>
     [undefined, link, '$IFACE'].includes(/ dev "?([$\w.-]{2,})/.exec(line)?.[1]);
   const own = commands

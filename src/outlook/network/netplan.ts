@@ -5,7 +5,7 @@ import type { NetworkObstacle } from './saved-settings.ts';
 
 export const netplanFolder = '/etc/netplan';
 
-export interface Generated {
+interface NetplanOutput {
   /** Maps the path of each file to its text. */
   readonly texts: ReadonlyMap<string, string>;
   readonly refusal?: NetworkObstacle;
@@ -23,7 +23,7 @@ for file in /run/systemd/network/* /run/NetworkManager/system-connections/*; do
   if [ -f "$file" ]; then printf '\0%s\n' "$file"; cat "$file"; fi
 done`;
 
-export function askNetplan(node: RunningNode): Promise<Generated> {
+export function askNetplan(node: RunningNode): Promise<NetplanOutput> {
   return node.once('netplan', async () => {
     const types = await Promise.all(generators.map(path => node.ports.files.type(path)));
     const generator = generators[types.indexOf('file')];

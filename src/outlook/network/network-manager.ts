@@ -32,7 +32,7 @@ export async function networkManagerSettings(link: string, node: RunningNode): P
   if (active === undefined && !isStarted) return undefined;
 
   const [profiles, identity] = await Promise.all([savedProfiles(node), identityOf(link, node)]);
-  const own = profiles.filter(profile => isSame(profile, active));
+  const own = profiles.filter(profile => isSameProfile(profile, active));
   // A connection that lies only in /run mirrors the work of another tool, or is the automatic one for DHCP.
   const isCurrent = active !== undefined && (own.length > 0 || !/^(\/var)?\/run\/(?!.*netplan-)|^$/.test(active.file));
   const hasLease = isCurrent && (await nmcli(['--fields', 'DHCP4', 'device', 'show', link], node)).length > 0;
@@ -45,25 +45,35 @@ export async function networkManagerSettings(link: string, node: RunningNode): P
     hasLease,
   };
 
-  const obstacle = isStarted ? await whyUnmanaged(identity, node) : notStarted(networkManager, link);
+  const obstacle = isStarted ? await explainUnmanaged(identity, node) : notStarted(networkManager, link);
   if (obstacle) return { ...known, obstacle };
-  const winner = winnerOf(profiles, identity, loaded);
-  if (winner === undefined) return { ...known, obstacle: whyNone(link, own[0]) };
-  const lateFailure = hasLease ? undefined : whyFailsWithoutLease(winner);
-  return { ...known, ...(await settingsOf(winner, node)), lateFailure, isReplaced: !isSame(winner, active) };
+  const winner = selectProfile(profiles, identity, loaded);
+  if (winner === undefined) return { ...known, obstacle: explainMissingProfile(link, own[0]) };
+  const lateFailure = hasLease ? undefined : explainLeaseFailure(winner);
+  return {
+    ...known,
+    ...(await readProfileSettings(winner, node)),
+    lateFailure,
+    isReplaced: !isSameProfile(winner, active),
+  };
 }
 
-function isSame({ file, value }: Profile, loaded: Loaded | undefined): boolean {
+function isSameProfile({ file, value }: Profile, loaded: Loaded | undefined): boolean {
   return loaded?.file === file || loaded?.uuid === value('connection.uuid');
 }
 
-const placeOf = ({ value }: Profile): string => `the connection "${value('connection.id')}" of NetworkManager`;
+const describeProfile = ({ value }: Profile): string => `the connection "${value('connection.id')}" of NetworkManager`;
 
 /** The highest priority wins, and then the connection that was used last. Of two files with one UUID the newer counts. */
-function winnerOf(profiles: readonly Profile[], identity: Identity, loaded: readonly Loaded[]): Profile | undefined {
+function selectProfile(
+  profiles: readonly Profile[],
+  identity: Identity,
+  loaded: readonly Loaded[],
+): Profile | undefined {
   const [link] = identity.names;
-  const deviceOf = (profile: Profile) => loaded.find(entry => entry.device !== '' && isSame(profile, entry))?.device;
-  const fits = (profile: Profile) => {
+  const findDevice = (profile: Profile) =>
+    loaded.find(entry => entry.device !== '' && isSameProfile(profile, entry))?.device;
+  const matchesLink = (profile: Profile) => {
     const [name, mac, patterns] = [
       'connection.interface-name',
       '802-3-ethernet.mac-address',
@@ -71,7 +81,7 @@ function winnerOf(profiles: readonly Profile[], identity: Identity, loaded: read
     ].map(profile.value);
     if (mac && !hasMac(identity, [mac])) return false;
     if (name) return name === link;
-    if (deviceOf(profile) !== undefined) return deviceOf(profile) === link;
+    if (findDevice(profile) !== undefined) return findDevice(profile) === link;
     if (patterns && !hasName(identity, patterns.split(/[,;]/))) return false;
     return identity.isGiven && profile.value('connection.type').endsWith('ethernet');
   };
@@ -82,14 +92,16 @@ function winnerOf(profiles: readonly Profile[], identity: Identity, loaded: read
   const distinct = [
     ...new Map(byAge.map(profile => [profile.value('connection.uuid') || profile.file, profile])).values(),
   ];
-  const rankOf = (profile: Profile) =>
-    2 * Number(profile.value('connection.autoconnect-priority')) + Number(deviceOf(profile) === link);
-  return distinct.filter(profile => profile.isAutomatic && fits(profile)).toSorted((a, b) => rankOf(b) - rankOf(a))[0];
+  const rank = (profile: Profile) =>
+    2 * Number(profile.value('connection.autoconnect-priority')) + Number(findDevice(profile) === link);
+  return distinct
+    .filter(profile => profile.isAutomatic && matchesLink(profile))
+    .toSorted((a, b) => rank(b) - rank(a))[0];
 }
 
-async function settingsOf(profile: Profile, node: RunningNode): Promise<Partial<SavedSettings>> {
+async function readProfileSettings(profile: Profile, node: RunningNode): Promise<Partial<SavedSettings>> {
   const { addresses, routes, dynamicFamilies, hasOtherRoutes = false, unparsed, isStale, value } = profile;
-  const place = placeOf(profile);
+  const place = describeProfile(profile);
   const doubt = isStale ? `${place} is not saved on disk as it is now` : undefined;
   const zone = value('connection.zone') || undefined;
   const validity = await validate(profile, node);
@@ -97,12 +109,12 @@ async function settingsOf(profile: Profile, node: RunningNode): Promise<Partial<
 }
 
 /** NetworkManager gives up a connection that gets no lease, and then removes its static addresses too. */
-function whyFailsWithoutLease(profile: Profile): string | undefined {
+function explainLeaseFailure(profile: Profile): string | undefined {
   const { addresses, dynamicFamilies, value } = profile;
   const family = addresses.every(address => address.includes(':')) ? 6 : 4;
   const waitsForEver = /^(2147483647|infinity)/.test(value(`ipv${family}.dhcp-timeout`));
   if (addresses.length === 0 || !dynamicFamilies.includes(family) || waitsForEver) return undefined;
-  return `${placeOf(profile)} has ipv${family}.method auto but no lease, so it may lose its addresses minutes after a boot`;
+  return `${describeProfile(profile)} has ipv${family}.method auto but no lease, so it may lose its addresses minutes after a boot`;
 }
 
 /** The daemon names a connection without `id=` after its file, which nmcli does not see. */
@@ -121,7 +133,7 @@ async function validate({ file }: Profile, node: RunningNode): Promise<Pick<Save
   return { obstacle: { reason, remedy: 'correct that file', isRefusal: true } };
 }
 
-function whyNone(link: string, own: Profile | undefined): NetworkObstacle {
+function explainMissingProfile(link: string, own: Profile | undefined): NetworkObstacle {
   if (own === undefined)
     return {
       reason: `NetworkManager has no saved connection for ${link}`,
@@ -135,17 +147,17 @@ function whyNone(link: string, own: Profile | undefined): NetworkObstacle {
     };
   if (own.isAutomatic)
     return {
-      reason: `${placeOf(own)} no longer matches ${link}`,
+      reason: `${describeProfile(own)} no longer matches ${link}`,
       remedy: `correct the name or hardware address in ${own.file}`,
       isRefusal: true,
     };
   return {
-    reason: `${placeOf(own)} does not bring ${link} up at boot`,
+    reason: `${describeProfile(own)} does not bring ${link} up at boot`,
     remedy: `let it connect by itself: nmcli connection modify ${shellQuote(own.value('connection.id'))} connection.autoconnect yes`,
   };
 }
 
-async function whyUnmanaged(identity: Identity, node: RunningNode): Promise<NetworkObstacle | undefined> {
+async function explainUnmanaged(identity: Identity, node: RunningNode): Promise<NetworkObstacle | undefined> {
   const remedy = 'correct its configuration in /etc/NetworkManager';
   const result = await node.once('NetworkManager.conf', () => askOwner(['NetworkManager', '--print-config'], node));
   if (result.exitCode !== 0)

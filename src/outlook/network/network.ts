@@ -20,7 +20,7 @@ import { isUnchangedSinceStart, type NetworkObstacle, type SavedSettings } from 
  * The paths that configure the network, and corosync.conf, which names the ring addresses. If one has changed, the last
  * boot no longer proves that an address or route comes back.
  */
-const allSettings = [
+const networkConfigPaths = [
   ...['/etc/network', '/etc/netplan', '/etc/sysconfig/network', '/etc/sysconfig/network-scripts'],
   ...['/etc/systemd/network', '/etc/NetworkManager/system-connections', unitFolder, usualConf],
 ];
@@ -56,20 +56,24 @@ export function savedSettingsOf(link: string, node: RunningNode): Promise<SavedS
 }
 
 /** What the saved settings say by themselves, without the evidence of the last boot. */
-export type Judgement =
+type SavedSettingsVerdict =
   | { readonly is: 'saved' }
   | { readonly is: 'doubtful' | 'fails-later'; readonly reason: string }
   | ({ readonly is: 'link-down' | 'missing' } & NetworkObstacle);
 
-export async function judgeSettings(thing: NetworkThing, saved: SavedSettings, node: RunningNode): Promise<Judgement> {
-  const { name, link } = thing;
+export async function judgeSettings(
+  requirement: NetworkThing,
+  saved: SavedSettings,
+  node: RunningNode,
+): Promise<SavedSettingsVerdict> {
+  const { name, link } = requirement;
   const { obstacle, lateFailure, place, unparsed } = saved;
   if (await contradictsManager(saved, node))
     return { is: 'doubtful', reason: `muster cannot follow how ${saved.manager} has set up ${link}` };
   if (obstacle) return { is: 'link-down', ...obstacle };
   if (saved.doubt !== undefined) return { is: 'doubtful', reason: saved.doubt };
 
-  const isSaved = thing.isIn(saved);
+  const isSaved = requirement.isIn(saved);
   if (!isSaved && unparsed !== undefined)
     return {
       is: 'doubtful',
@@ -85,7 +89,7 @@ export async function judgeSettings(thing: NetworkThing, saved: SavedSettings, n
 
   if (!isSaved) return { is: 'doubtful', reason: `muster cannot tell whether ${place} sets up ${name}` };
 
-  const reason = await doubtAboutLowerLinks(link, saved, node);
+  const reason = await findLowerLinkDoubt(link, saved, node);
   return reason === undefined ? { is: 'saved' } : { is: 'doubtful', reason };
 }
 
@@ -95,11 +99,7 @@ async function contradictsManager(saved: SavedSettings, node: RunningNode): Prom
 }
 
 /** A bond, a bridge or a VLAN gets its address even if the cards below it stay down. */
-async function doubtAboutLowerLinks(
-  link: string,
-  upper: SavedSettings,
-  node: RunningNode,
-): Promise<string | undefined> {
+async function findLowerLinkDoubt(link: string, upper: SavedSettings, node: RunningNode): Promise<string | undefined> {
   const entries = (await node.ports.files.list(`/sys/class/net/${link}`)) ?? [];
   const lowerLinks = entries.flatMap(entry => /^lower_(.+)/.exec(entry)?.[1] ?? []);
   if (lowerLinks.length === 0) return undefined;
@@ -108,28 +108,28 @@ async function doubtAboutLowerLinks(
   for (const lower of lowerLinks) {
     const saved = await savedSettingsOf(lower, node);
     if (saved?.isReplaced) return `${saved.place} would take over ${lower}, which ${link} needs`;
-    const doubt = saved?.obstacle?.reason ?? saved?.doubt ?? (await doubtAboutLowerLinks(lower, upper, node));
+    const doubt = saved?.obstacle?.reason ?? saved?.doubt ?? (await findLowerLinkDoubt(lower, upper, node));
     if (doubt !== undefined) return doubt;
   }
   return undefined;
 }
 
-export async function networkOutlook(thing: NetworkThing, node: RunningNode): Promise<Outlook> {
-  const { name, link } = thing;
+export async function networkOutlook(requirement: NetworkThing, node: RunningNode): Promise<Outlook> {
+  const { name, link } = requirement;
   if (link === 'lo' && /^(lo$|127\.|::1$)/.test(name)) return returns;
 
   const saved = await savedSettingsOf(link, node);
   if (saved === undefined) {
     const reason = `muster knows no network manager of ${link}, so it cannot tell what sets up ${name}`;
-    return byLastBoot(node, reason, allSettings);
+    return byLastBoot(node, reason, networkConfigPaths);
   }
 
-  const judgement = await judgeSettings(thing, saved, node);
+  const judgement = await judgeSettings(requirement, saved, node);
   switch (judgement.is) {
     case 'saved':
       return returns;
     case 'doubtful':
-      return byLastBoot(node, judgement.reason, allSettings);
+      return byLastBoot(node, judgement.reason, networkConfigPaths);
     case 'fails-later':
       return notKnown(judgement.reason);
     case 'link-down': {
@@ -138,8 +138,8 @@ export async function networkOutlook(thing: NetworkThing, node: RunningNode): Pr
     }
     case 'missing': {
       const loss = lost('network-not-saved', judgement.reason, orRemove(judgement.remedy, node));
-      const outlook = await lostUnlessUnchanged(node, loss, saved.folders);
-      return outlook.is === 'returns' ? byLastBoot(node, loss.reason, [usualConf]) : outlook;
+      const forecast = await lostUnlessUnchanged(node, loss, saved.folders);
+      return forecast.is === 'returns' ? byLastBoot(node, loss.reason, [usualConf]) : forecast;
     }
   }
 }

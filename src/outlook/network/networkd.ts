@@ -44,7 +44,7 @@ export async function networkdSettings(link: string, node: RunningNode): Promise
   const { files } = node.ports;
   const index = (await files.read(`/sys/class/net/${link}/ifindex`))?.trim() ?? '0';
   const inUse = /^NETWORK_FILE=(.+)$/m.exec((await files.read(`/run/systemd/netif/links/${index}`)) ?? '')?.[1];
-  const isStarted = await starts(node);
+  const isStarted = await willNetworkdStart(node);
   if (inUse === undefined && !isStarted) return undefined;
 
   const hasLease = (await files.type(`/run/systemd/netif/leases/${index}`)) !== undefined;
@@ -56,20 +56,20 @@ export async function networkdSettings(link: string, node: RunningNode): Promise
     isCurrent: inUse !== undefined,
     hasLease,
   };
-  const chosen = { ...known, ...(await choose(link, inUse ?? '', node)) };
+  const chosen = { ...known, ...(await selectNetworkFile(link, inUse ?? '', node)) };
   return isStarted ? chosen : { ...chosen, obstacle: chosen.obstacle ?? notStarted(manager, link) };
 }
 
 /** netplan starts networkd whenever it has a file for it. */
-async function starts(node: RunningNode): Promise<boolean> {
+async function willNetworkdStart(node: RunningNode): Promise<boolean> {
   if ((await node.unit(manager)).loadState !== 'loaded') return false;
   return (
     [...(await askNetplan(node)).texts.keys()].some(path => path.endsWith('.network')) || runsAtBoot(manager, node)
   );
 }
 
-async function choose(link: string, inUse: string, node: RunningNode): Promise<Partial<SavedSettings>> {
-  if (inUse.startsWith('/run/') && !isOfNetplan(inUse))
+async function selectNetworkFile(link: string, inUse: string, node: RunningNode): Promise<Partial<SavedSettings>> {
+  if (inUse.startsWith('/run/') && !isNetplanFile(inUse))
     return { doubt: `a program writes the settings of ${link} again at each boot (${inUse})` };
 
   const [all, identity] = await Promise.all([
@@ -78,35 +78,39 @@ async function choose(link: string, inUse: string, node: RunningNode): Promise<P
   ]);
   const possible: NetworkFile[] = [];
   for (const file of all.filter(({ path }) => path.endsWith('.network'))) {
-    const fits = matches(file, identity) ?? (await matchedAtStart(file, inUse, node));
+    const fits = matchesLink(file, identity) ?? (await matchedAtStart(file, inUse, node));
     if (fits === false) continue;
     if (fits && possible.length === 0) {
       const unreadable = await findUnreadable(file.dropIns, node);
       if (unreadable !== undefined) return { doubt: cannotRead(unreadable) };
-      return { ...settingsOf(file, link), doubt: doubtAbout(file, identity, all), isReplaced: file.path !== inUse };
+      return {
+        ...parseSettings(file, link),
+        doubt: findCreationDoubt(file, identity, all),
+        isReplaced: file.path !== inUse,
+      };
     }
     possible.push(file);
     if (fits) break;
   }
 
-  const [first] = possible.filter(({ path }) => !isOfVendor(path));
-  if (first) return { doubt: `muster cannot tell whether ${placeOf(first.path)} will set up ${link}` };
-  return { obstacle: { ...(await whyNoFile(link, inUse, node)), isRefusal: true } };
+  const [first] = possible.filter(({ path }) => !isVendorFile(path));
+  if (first) return { doubt: `muster cannot tell whether ${describeSource(first.path)} will set up ${link}` };
+  return { obstacle: { ...(await explainMissingFile(link, inUse, node)), isRefusal: true } };
 }
 
-async function whyNoFile(link: string, inUse: string, node: RunningNode): Promise<NetworkObstacle> {
+async function explainMissingFile(link: string, inUse: string, node: RunningNode): Promise<NetworkObstacle> {
   const { refusal } = await askNetplan(node);
-  if (refusal && isOfNetplan(inUse)) return refusal;
+  if (refusal && isNetplanFile(inUse)) return refusal;
   const unreadable = inUse.startsWith(ownFolder) ? await findUnreadable([inUse], node) : undefined;
   if (unreadable !== undefined)
     return { reason: cannotRead(unreadable), remedy: `let it read that: chmod a+rX ${shellQuote(unreadable)}` };
-  return { reason: `no saved settings match ${link} any more`, remedy: `restore or correct ${placeOf(inUse)}` };
+  return { reason: `no saved settings match ${link} any more`, remedy: `restore or correct ${describeSource(inUse)}` };
 }
 
 const cannotRead = (path: string): string => `networkd cannot read ${path}, because it does not run as root`;
-const isOfNetplan = (path: string): boolean => path.startsWith('/run/systemd/network/10-netplan-');
-const isOfVendor = (path: string): boolean => /^(\/usr)?\/lib\//.test(path);
-const placeOf = (path: string): string => (isOfNetplan(path) ? netplanFolder : path);
+const isNetplanFile = (path: string): boolean => path.startsWith('/run/systemd/network/10-netplan-');
+const isVendorFile = (path: string): boolean => /^(\/usr)?\/lib\//.test(path);
+const describeSource = (path: string): string => (isNetplanFile(path) ? netplanFolder : path);
 
 /** Returns the files that networkd can read, in the order in which it tries them. */
 async function readFiles(node: RunningNode): Promise<NetworkFile[]> {
@@ -155,7 +159,7 @@ async function isReadable(path: string, node: RunningNode): Promise<boolean> {
 }
 
 /** Returns undefined if that depends on more than names and hardware addresses. */
-function matches({ sections }: NetworkFile, identity: Identity): boolean | undefined {
+function matchesLink({ sections }: NetworkFile, identity: Identity): boolean | undefined {
   const keys = new Set(settingsIn(sections, 'Match').map(([key]) => key));
   const results = [...keys].map(key => {
     const value = valuesOf(sections, 'Match', key).join(' ');
@@ -180,7 +184,7 @@ async function matchedAtStart({ path }: NetworkFile, inUse: string, node: Runnin
   return wasThere ? false : undefined;
 }
 
-function doubtAbout(
+function findCreationDoubt(
   { path }: NetworkFile,
   { isGiven, names: [link = ''] }: Identity,
   all: readonly NetworkFile[],
@@ -188,11 +192,11 @@ function doubtAbout(
   const isMade = all.some(({ sections }) =>
     ['NetDev', 'Peer'].some(section => valuesOf(sections, section, 'Name').includes(link)),
   );
-  return isGiven || isMade || isOfVendor(path) ? undefined : `no file of networkd creates the interface ${link}`;
+  return isGiven || isMade || isVendorFile(path) ? undefined : `no file of networkd creates the interface ${link}`;
 }
 
-function settingsOf({ path, sections }: NetworkFile, link: string): Partial<SavedSettings> {
-  const place = placeOf(path);
+function parseSettings({ path, sections }: NetworkFile, link: string): Partial<SavedSettings> {
+  const place = describeSource(path);
   const last = (key: string) => valuesOf(sections, 'Link', key).at(-1) ?? '';
   const staysDown =
     /^(manual|down|always-down)$/.test(last('ActivationPolicy')) || /^(yes|true|on|1)$/i.test(last('Unmanaged'));
@@ -200,10 +204,10 @@ function settingsOf({ path, sections }: NetworkFile, link: string): Partial<Save
     reason: `${place} does not bring ${link} up at boot`,
     remedy: `remove the setting that keeps it down or unmanaged from ${place}`,
   };
-  return { ...addressingOf(sections), place, ...(staysDown && { obstacle }) };
+  return { ...parseAddressing(sections), place, ...(staysDown && { obstacle }) };
 }
 
-function addressingOf(sections: readonly Section[]): Addressing {
+function parseAddressing(sections: readonly Section[]): Addressing {
   // A section [Address] or [Route] describes one of them, so its last value counts.
   const last = (section: Section, key: string): string => valuesOf([section], section.name, key).at(-1) ?? '';
   const named = (wanted: string): Section[] => sections.filter(({ name }) => name === wanted);
@@ -220,12 +224,12 @@ function addressingOf(sections: readonly Section[]): Addressing {
   const derives = keys.some(key => /^(NextHop|MultiPathRoute|IPv4LLRoute|DefaultRouteOnDevice|Peer)$/.test(key));
   return {
     ...staticAddressing(written, [...gateways, ...routes]),
-    dynamicFamilies: dynamicFamiliesOf(sections),
+    dynamicFamilies: parseDynamicFamilies(sections),
     hasOtherRoutes: derives || written.some(address => !address.includes('/')),
   };
 }
 
-function dynamicFamiliesOf(sections: readonly Section[]): (4 | 6)[] {
+function parseDynamicFamilies(sections: readonly Section[]): (4 | 6)[] {
   const last = (key: string): string => valuesOf(sections, 'Network', key).at(-1) ?? '';
   const families: (4 | 6)[] = [];
   if (/^(yes|true|on|1|both|ipv4|v4)$/i.test(last('DHCP'))) families.push(4);

@@ -48,11 +48,11 @@ export function savedProfiles(node: RunningNode): Promise<Profile[]> {
     );
     const onDisk = await Promise.all([
       ...keyfiles.map(path => readKeyfile(path, node)),
-      ...loaded.filter(({ file }) => file.startsWith(ifcfgFolder)).map(profile => askIfcfg(profile, node)),
+      ...loaded.filter(({ file }) => file.startsWith(ifcfgFolder)).map(profile => readIfcfgProfile(profile, node)),
     ]);
     const generated = [...texts]
       .filter(([path]) => path.endsWith('.nmconnection'))
-      .map(([path, text]) => fromKeyfile(path, text));
+      .map(([path, text]) => parseKeyfile(path, text));
     return [...onDisk.flat(), ...generated];
   });
 }
@@ -63,14 +63,14 @@ async function readKeyfile(file: string, { ports: { files } }: RunningNode): Pro
   const { owner, mode, modifiedAt } = entry;
   return [
     {
-      ...fromKeyfile(file, (await files.read(file)) ?? ''),
+      ...parseKeyfile(file, (await files.read(file)) ?? ''),
       modifiedAt,
       isRefused: owner !== 0 || (mode & 0o077) !== 0,
     },
   ];
 }
 
-function fromKeyfile(file: string, text: string): Profile {
+function parseKeyfile(file: string, text: string): Profile {
   const sections = sectionsOf(text.replace(/^\[ethernet\]/m, '[802-3-ethernet]'));
   const values = new Map(
     sections.flatMap(({ name, settings }) => settings.map(([key, value]) => [`${name}.${key}`, value])),
@@ -85,7 +85,7 @@ function fromKeyfile(file: string, text: string): Profile {
   // The second field of an address is the gateway.
   const addresses = numbered(/\.address(es)?\d*$/);
   const routes = [...numbered(/\.routes?\d*$/), ...addresses.map(([, gateway = '']) => ['', gateway])];
-  return profileOf(
+  return buildProfile(
     file,
     key => values.get(key) ?? '',
     addresses.map(([address = '']) => address),
@@ -93,22 +93,27 @@ function fromKeyfile(file: string, text: string): Profile {
   );
 }
 
-async function askIfcfg({ uuid, file }: Loaded, node: RunningNode): Promise<Profile[]> {
+async function readIfcfgProfile({ uuid, file }: Loaded, node: RunningNode): Promise<Profile[]> {
   const lines = await nmcli(['--fields', 'profile', 'connection', 'show', 'uuid', uuid], node);
   const value = (key: string) => lines.find(line => line.startsWith(`${key}:`))?.slice(key.length + 1) ?? '';
-  const ofBoth = (key: string) =>
+  const listForBothFamilies = (key: string) =>
     ['ipv4', 'ipv6'].flatMap(family => value(`${family}.${key}`).split(/, */)).filter(Boolean);
   // A route is `10.89.0.0/24 10.88.0.1 100`, with a gateway and a metric that may be missing.
-  const profile = profileOf(
+  const profile = buildProfile(
     file,
     value,
-    ofBoth('addresses'),
-    ofBoth('routes').map(route => route.split(' ').filter(word => /^[\da-f]*[.:]/.test(word))),
+    listForBothFamilies('addresses'),
+    listForBothFamilies('routes').map(route => route.split(' ').filter(word => /^[\da-f]*[.:]/.test(word))),
   );
-  return [{ ...profile, isStale: !agrees(await node.ports.files.read(file), profile.addresses, profile.isAutomatic) }];
+  return [
+    {
+      ...profile,
+      isStale: !matchesLoadedProfile(await node.ports.files.read(file), profile.addresses, profile.isAutomatic),
+    },
+  ];
 }
 
-function profileOf(
+function buildProfile(
   file: string,
   value: Profile['value'],
   addresses: readonly string[],
@@ -134,7 +139,7 @@ function profileOf(
  * True if a connection's file still has the addresses and autoconnect setting that NetworkManager
  * reports. They can differ, because NetworkManager notices an edited or deleted file only at a reload.
  */
-function agrees(text: string | undefined, addresses: readonly string[], isAutomatic: boolean): boolean {
+function matchesLoadedProfile(text: string | undefined, addresses: readonly string[], isAutomatic: boolean): boolean {
   if (text === undefined) return false;
   if (isAutomatic && /^ONBOOT=["']?(no|false)/im.test(text)) return false;
   const written: readonly string[] = text.replaceAll(/^\s*#.*/gm, '').match(/\d+(?:\.\d+){3}/g) ?? [];

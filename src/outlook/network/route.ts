@@ -13,7 +13,9 @@ export async function routeOutlook({ route, via, dev, table }: RouteSettings, no
   );
   if ('problem' in hops) return notKnown(hops.problem);
 
-  const hop = hops.find(one => one.route === route && one.table === table && goesThrough(one, { via, dev }));
+  const hop = hops.find(
+    candidate => candidate.route === route && candidate.table === table && goesThrough(candidate, { via, dev }),
+  );
   const name = `the route ${routeName({ route, via, dev, table })}`;
   if (hop?.dev === undefined) return notKnown(`${name} does not exist`);
 
@@ -21,7 +23,7 @@ export async function routeOutlook({ route, via, dev, table }: RouteSettings, no
   if (protocol === 'kernel') {
     // The kernel adds a `proto kernel` route for the network of each local address. So the route returns after a reboot
     // if that address does.
-    const addresses = (await linksNow(node)).find(each => each.name === link)?.addresses ?? [];
+    const addresses = (await linksNow(node)).find(candidate => candidate.name === link)?.addresses ?? [];
     const source = addresses.find(address => isInNetwork(address, route.split('/')[0] ?? ''));
     return source ? addressOutlook(source.local, node) : returns;
   }

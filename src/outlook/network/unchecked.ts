@@ -83,32 +83,36 @@ const netplan: Grammar = {
 
 /** Returns an empty text if the checks cover the whole file. Comments and layout are no difference. */
 export function uncheckedNetwork(path: string, text: string): string {
-  if (path.startsWith('/etc/netplan/')) return path.endsWith('.yaml') ? uncovered(yamlLines(text), netplan) : '';
+  if (path.startsWith('/etc/netplan/'))
+    return path.endsWith('.yaml') ? extractUncovered(flattenYaml(text), netplan) : '';
   if (path.startsWith('/etc/NetworkManager/')) {
     // Here a semicolon begins no comment, and a blank at the end belongs to the value.
-    return uncovered(withSections(linesOf(text)), path.includes('/system-connections/') ? keyfile : networkManagerConf);
+    return extractUncovered(
+      withSections(splitLines(text)),
+      path.includes('/system-connections/') ? keyfile : networkManagerConf,
+    );
   }
 
-  const lines = linesOf(text).map(line => line.trimEnd().replaceAll(/[ \t]+/g, ' '));
-  if (path.startsWith('/etc/network/')) return uncovered(lines, ifupdown);
+  const lines = splitLines(text).map(line => line.trimEnd().replaceAll(/[ \t]+/g, ' '));
+  if (path.startsWith('/etc/network/')) return extractUncovered(lines, ifupdown);
   if (!/\.(network|netdev|link|conf)$/.test(path)) return '';
   const settings = withSections(lines.filter(line => !line.startsWith(';')));
-  return /\.network($|\.d\/)/.test(path) ? uncovered(settings, networkd) : settings.join('\n');
+  return /\.network($|\.d\/)/.test(path) ? extractUncovered(settings, networkd) : settings.join('\n');
 }
 
-function uncovered(lines: readonly string[], { settings, selectors }: Grammar): string {
-  const rest = lines.filter(line => !settings.some(pattern => fits(line, pattern)));
+function extractUncovered(lines: readonly string[], { settings, selectors }: Grammar): string {
+  const rest = lines.filter(line => !settings.some(pattern => matchesSetting(line, pattern)));
   return rest.every(line => selectors.some(pattern => pattern.test(line))) ? '' : rest.join('\n');
 }
 
-function fits(line: string, pattern: RegExp): boolean {
+function matchesSetting(line: string, pattern: RegExp): boolean {
   const match = pattern.exec(line);
   if (match?.[1] === undefined) return match !== null;
   const [prefix = '', ...gateways] = match[1].replace(/^default via /, '').split(/,| via /);
   return parsePrefix(prefix) !== undefined && gateways.every(gateway => canonicalAddress(gateway) !== undefined);
 }
 
-function linesOf(text: string): string[] {
+function splitLines(text: string): string[] {
   return text
     .split(/\r?\n/)
     .map(line => line.replace(/^[ \t]+/, ''))
@@ -126,13 +130,13 @@ function withSections(lines: readonly string[]): string[] {
 }
 
 /** The parser would take seconds for a larger file. */
-const largestYaml = 64 * 1024;
+const maxYamlLength = 64 * 1024;
 
 /** Gives each value a line with its keys, as in `network ethernets eth0 mtu=9000`. Aliases are not followed. */
-function yamlLines(text: string): string[] {
-  if (text.length > largestYaml) return linesOf(text);
+function flattenYaml(text: string): string[] {
+  if (text.length > maxYamlLength) return splitLines(text);
   const { errors, contents } = parseDocument(text);
-  if (errors.length > 0) return linesOf(text);
+  if (errors.length > 0) return splitLines(text);
   return contents === null ? [] : flatten(contents, []);
 }
 

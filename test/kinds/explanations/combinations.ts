@@ -11,9 +11,9 @@ const store = specOf('unit', { unit: 'store.service', state: 'active' });
 const flag = specOf('path', { path: '/run/upgrade', absent: false, type: undefined });
 
 const answers =
-  (...given: readonly Answer[]) =>
+  (...portalAnswers: readonly Answer[]) =>
   (world: World) =>
-    given.forEach((answer, i) => world.network.set(`10.9.0.${i + 1}:3260`, answer));
+    portalAnswers.forEach((answer, i) => world.network.set(`10.9.0.${i + 1}:3260`, answer));
 
 const storeAnd = (answer: Answer, unit: Parameters<World['systemd']['set']>[1]) => (world: World) => {
   world.network.set('10.9.0.1:3260', answer);

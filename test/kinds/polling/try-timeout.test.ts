@@ -30,7 +30,7 @@ const cases: readonly Case[] = [
   {
     kind: 'ping',
     main: '10.9.0.1',
-    silence: ({ commands }) => ['2', '30'].forEach(each => commands.answer(ping(each), { takes: Infinity })),
+    silence: ({ commands }) => ['2', '30'].forEach(seconds => commands.answer(ping(seconds), { takes: Infinity })),
     normally: 15_000,
   },
 ];

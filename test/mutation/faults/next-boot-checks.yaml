@@ -2,15 +2,15 @@ src/checks/forecast.ts:
   test: test/checks/forecast.test.ts
   other-file-touches-alarms:
     means: a check of a draft file leaves or clears the alarms of the node
-    code: conclude(decided, advised, question)
-    becomes: 'conclude(decided, advised, { ...question, isOtherFile: false })'
+    code: buildForecast(decided, advised, request)
+    becomes: 'buildForecast(decided, advised, { ...request, isOtherFile: false })'
 
 src/checks/verdict.ts:
   test: test/checks/verdict.test.ts
   implicit-doubt-ignored-without-muster:
     means: without muster, a node with a doubtful ring address is said to start
-    code: startOf(doubts, hasMuster, implicit)
-    becomes: startOf(doubts, hasMuster, [])
+    code: deriveStartVerdict(doubts, hasMuster, implicitPrerequisites)
+    becomes: deriveStartVerdict(doubts, hasMuster, [])
 
 src/checks/memo.ts:
   test: test/checks/memo.test.ts
@@ -37,8 +37,8 @@ src/checks/boot/routes.ts:
   test: test/checks/boot/routes.test.ts
   equal-rival-route-ignored:
     means: a second default route that is saved on another card leaves no doubt
-    code: lengthOf(route) >= longest
-    becomes: lengthOf(route) > longest
+    code: getPrefixLength(route) >= longest
+    becomes: getPrefixLength(route) > longest
 
 src/checks/boot/fstab.ts:
   test: test/checks/boot/fstab.test.ts
@@ -83,8 +83,8 @@ src/checks/boot/resolve-path.ts:
   test: test/checks/boot/resolve-path.test.ts
   link-target-appended:
     means: a path below a link is resolved wrongly, so files on shared storage count as missing
-    code: names.unshift(...namesIn(target))
-    becomes: names.push(...namesIn(target))
+    code: names.unshift(...splitPath(target))
+    becomes: names.push(...splitPath(target))
 
 src/checks/boot/saved-corosync.ts:
   test: test/checks/boot/saved-corosync.test.ts
@@ -94,8 +94,8 @@ src/checks/boot/saved-corosync.ts:
     becomes: version < newest
   one-changed-ring-keeps-out:
     means: a change of the first ring raises an alarm, although the node joins over the second
-    code: 'ofRings.includes(undefined) ? undefined : ofRings[0]'
-    becomes: ofRings[0]
+    code: 'ringFaults.includes(undefined) ? undefined : ringFaults[0]'
+    becomes: ringFaults[0]
 
 src/checks/boot/shared-storage.ts:
   test: test/checks/boot/shared-storage.test.ts

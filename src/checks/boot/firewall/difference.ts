@@ -9,20 +9,23 @@ export function findRestriction(saved: Ruleset, running: Ruleset, scope: Scope):
   const chain = saved.chains.find(candidate => mayBeStricter(candidate, saved, running, scope));
   if (chain) return `the chain ${chain.name}`;
 
-  const elementsOf = (elements: readonly unknown[] = []): string =>
+  const serializeElements = (elements: readonly unknown[] = []): string =>
     elements
       .map(element => JSON.stringify(element))
       .sort()
       .join();
   const set = saved.sets
     .filter(({ elem }) => scope === 'all' || elem !== undefined)
-    .find(candidate => elementsOf(candidate.elem) !== elementsOf(counterpartOf(candidate, running.sets)?.elem));
+    .find(
+      candidate =>
+        serializeElements(candidate.elem) !== serializeElements(findCounterpart(candidate, running.sets)?.elem),
+    );
   return set && `the set ${set.name}`;
 }
 
 const isInSameTable = (a: Placed, b: Placed): boolean => a.family === b.family && a.table === b.table;
 
-function counterpartOf<Named extends Placed & { readonly name: string }>(
+function findCounterpart<Named extends Placed & { readonly name: string }>(
   item: Named,
   all: readonly Named[],
 ): Named | undefined {
@@ -31,23 +34,23 @@ function counterpartOf<Named extends Placed & { readonly name: string }>(
 
 function mayBeStricter(chain: Chain, saved: Ruleset, running: Ruleset, scope: Scope): boolean {
   if (chain.hook === 'forward') return false;
-  const current = counterpartOf(chain, running.chains);
+  const current = findCounterpart(chain, running.chains);
   if (current !== undefined && current.hook !== chain.hook) return true;
   if (chain.policy === 'drop' && current?.policy !== 'drop') return true;
 
   const skipsUdpPorts = scope === 'beside-the-ring' && chain.hook === 'input';
-  const rulesIn = ({ rules }: Ruleset): string[] =>
+  const serializeRules = ({ rules }: Ruleset): string[] =>
     rules
       .filter(rule => isInSameTable(rule, chain) && rule.chain === chain.name && hasEffect(rule))
       .map(({ expr }) => JSON.stringify(expr.filter(statement => !('counter' in statement || 'log' in statement))))
       .filter(text => !(skipsUdpPorts && text.includes('"protocol":"udp","field":"dport"')));
-  const [then, now] = [rulesIn(saved), rulesIn(running)];
-  const acceptsAll = chain.policy === 'accept' && then.every(accepts);
+  const [savedRules, runningRules] = [serializeRules(saved), serializeRules(running)];
+  const acceptsAll = chain.policy === 'accept' && savedRules.every(accepts);
   if (acceptsAll) return false;
 
   // A new rule that accepts, or a lost one that drops, can only let more packets pass.
-  const withoutNew = then.filter(text => now.includes(text) || !accepts(text));
-  const withoutLost = now.filter(text => then.includes(text) || !drops(text));
+  const withoutNew = savedRules.filter(text => runningRules.includes(text) || !accepts(text));
+  const withoutLost = runningRules.filter(text => savedRules.includes(text) || !drops(text));
   return withoutNew.join() !== withoutLost.join();
 }
 

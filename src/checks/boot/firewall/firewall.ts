@@ -34,22 +34,22 @@ async function judgePeer(
   ring: Ring,
   node: BootNode,
 ): Promise<Outcome> {
-  const packets = await packetsFrom(peer, ring, node);
+  const packets = await listPacketsFrom(peer, ring, node);
   if (packets[0] === undefined) return cannotKnow(`muster cannot tell whether ${place} lets ${peer.name} in`);
-  const passages = await Promise.all(packets.map(judge));
+  const verdicts = await Promise.all(packets.map(judge));
   // One open ring is enough.
-  if (passages.includes('open')) return passed;
+  if (verdicts.includes('open')) return passed;
 
   const port = `UDP port ${packets[0].port} for ${peer.name}`;
   const closed = `${port} is open now, but not in ${place}`;
-  if (passages.includes('replies-only'))
+  if (verdicts.includes('replies-only'))
     return cannotKnow(`${closed}, so corosync would depend on connection tracking`);
   const usesSctp = [...ring.settings.values()].includes('sctp');
-  if (passages.includes('unknown') || usesSctp) return cannotKnow(`muster cannot tell whether ${place} opens ${port}`);
+  if (verdicts.includes('unknown') || usesSctp) return cannotKnow(`muster cannot tell whether ${place} opens ${port}`);
   return failed(alarm('firewall-not-saved', closed, remedy, waitsForPeers([peer.name])));
 }
 
-function packetsFrom({ addresses }: Member, { own, settings }: Ring, node: BootNode): Promise<Packet[]> {
+function listPacketsFrom({ addresses }: Member, { own, settings }: Ring, node: BootNode): Promise<Packet[]> {
   const isSymmetric = usesKnet(settings);
   return collect([...addresses], async ([ring, peer]) => {
     const hop = await nextHopTo(peer, node);

@@ -11,19 +11,19 @@ const unit = 'firewalld.service';
 
 /** Only the offline tool reads the files. `firewall-cmd --permanent` answers from the memory of the daemon. */
 type Tool = 'firewall-offline-cmd' | 'firewall-cmd';
-type Ask = (option: string) => Promise<string>;
+type Query = (option: string) => Promise<string>;
 
 /** Returns undefined if the boot does not start firewalld. */
 export async function savedFirewalld(node: BootNode): Promise<Firewall | undefined> {
   if (!(await runsAtBoot(unit, node))) return undefined;
   const place = 'the permanent configuration of firewalld';
   const remedy = 'open it in the zone of the ring: firewall-cmd --permanent --add-service=high-availability';
-  const asking =
-    (tool: Tool): Ask =>
+  const createQuery =
+    (tool: Tool): Query =>
     option =>
       node.once(`${tool} ${option}`, () => outputOf([tool, option], node));
-  const saved = asking('firewall-offline-cmd');
-  const running = isUp(await node.unit(unit)) ? asking('firewall-cmd') : undefined;
+  const saved = createQuery('firewall-offline-cmd');
+  const running = isUp(await node.unit(unit)) ? createQuery('firewall-cmd') : undefined;
   return {
     place,
     remedy,
@@ -32,71 +32,76 @@ export async function savedFirewalld(node: BootNode): Promise<Firewall | undefin
   };
 }
 
-async function judge(packet: Packet, zone: string | undefined, saved: Ask, running: Ask | undefined): Promise<Passage> {
-  const isOpenThen = await isOpen(packet, zone, saved);
-  if (isOpenThen) return 'open';
+async function judge(
+  packet: Packet,
+  zone: string | undefined,
+  saved: Query,
+  running: Query | undefined,
+): Promise<Passage> {
+  const isOpenAfterReboot = await isOpen(packet, zone, saved);
+  if (isOpenAfterReboot) return 'open';
 
   const isOpenNow = running === undefined || (await isOpen(packet, undefined, running));
   // firewalld accepts replies before it looks at any zone, so knet needs no open port.
   if (packet.isSymmetric && !isOpenNow) return 'open';
-  if (isOpenThen === undefined || !isOpenNow) return 'unknown';
+  if (isOpenAfterReboot === undefined || !isOpenNow) return 'unknown';
   return packet.isSymmetric ? 'replies-only' : 'blocked';
 }
 
-async function listZones(ask: Ask): Promise<string[]> {
-  return (await ask('--list-all-zones')).split(/^(?=\S)/m);
+async function listZones(query: Query): Promise<string[]> {
+  return (await query('--list-all-zones')).split(/^(?=\S)/m);
 }
 
-const nameOf = (zone: string): string => zone.replace(/\s.*/s, '');
+const parseZoneName = (zone: string): string => zone.replace(/\s.*/s, '');
 
 /** Finds a service, port or rich rule beside those of the ring that somebody has opened without `--permanent`. */
-async function findUnsaved(saved: Ask, running: Ask): Promise<string | undefined> {
+async function findUnsaved(saved: Query, running: Query): Promise<string | undefined> {
   const openings = (zone: string): string[] =>
-    [...listIn(zone, 'services'), ...listIn(zone, 'ports'), ...(zone.match(/\brule .* accept\b/g) ?? [])]
+    [...parseList(zone, 'services'), ...parseList(zone, 'ports'), ...(zone.match(/\brule .* accept\b/g) ?? [])]
       .filter(name => name !== 'high-availability' && !name.endsWith('/udp'))
-      .map(name => `${name} of the zone ${nameOf(zone)}`);
-  const [then, now] = await Promise.all([listZones(saved), listZones(running)]);
-  const kept = new Set(then.flatMap(openings));
-  return now.flatMap(openings).find(opening => !kept.has(opening));
+      .map(name => `${name} of the zone ${parseZoneName(zone)}`);
+  const [savedZones, runningZones] = await Promise.all([listZones(saved), listZones(running)]);
+  const kept = new Set(savedZones.flatMap(openings));
+  return runningZones.flatMap(openings).find(opening => !kept.has(opening));
 }
 
 /** Returns the words of a line such as `services: ssh http`. */
-function listIn(block: string, key: string): string[] {
+function parseList(block: string, key: string): string[] {
   return new RegExp(`^ +${key}:(.*)`, 'm').exec(block)?.[1]?.split(' ').filter(Boolean) ?? [];
 }
 
 /** A zone that names the source goes before that of the interface. */
-async function isOpen(packet: Packet, zoneOfManager: string | undefined, ask: Ask): Promise<boolean | undefined> {
-  const zones = await listZones(ask);
-  const named = (name: string | undefined) => zones.find(zone => nameOf(zone) === name);
-  const bySource = zones.find(zone => listIn(zone, 'sources').some(source => isInPrefix(packet.peer, source)));
-  const byLink = named(zoneOfManager) ?? zones.find(zone => listIn(zone, 'interfaces').includes(packet.link));
-  const zone = bySource ?? byLink ?? named((await ask('--get-default-zone')).trim());
+async function isOpen(packet: Packet, zoneOfManager: string | undefined, query: Query): Promise<boolean | undefined> {
+  const zones = await listZones(query);
+  const named = (name: string | undefined) => zones.find(zone => parseZoneName(zone) === name);
+  const bySource = zones.find(zone => parseList(zone, 'sources').some(source => isInPrefix(packet.peer, source)));
+  const byLink = named(zoneOfManager) ?? zones.find(zone => parseList(zone, 'interfaces').includes(packet.link));
+  const zone = bySource ?? byLink ?? named((await query('--get-default-zone')).trim());
   if (zone === undefined) return undefined;
 
-  if (await opens(zone, packet, ask)) return true;
+  if (await opens(zone, packet, query)) return true;
   // muster follows neither sets, hardware addresses, rates nor the priorities of rich rules.
   return zones.some(text => /ipset|mac=|limit |priority=/.test(text)) ? undefined : false;
 }
 
-async function opens(zone: string, packet: Packet, ask: Ask): Promise<boolean> {
+async function opens(zone: string, packet: Packet, query: Query): Promise<boolean> {
   const actions: string[] = [];
   for (const rule of zone.match(/^\s+rule (?!.*priority="[1-9]).*/gm) ?? []) {
-    if (await applies(rule, packet, ask)) actions.push(/ (accept|reject|drop)\b/.exec(rule)?.[1] ?? '');
+    if (await applies(rule, packet, query)) actions.push(/ (accept|reject|drop)\b/.exec(rule)?.[1] ?? '');
   }
   if (actions.includes('reject') || actions.includes('drop')) return false;
-  return actions.includes('accept') || listIn(zone, 'target').includes('ACCEPT') || hasPort(zone, packet, ask);
+  return actions.includes('accept') || parseList(zone, 'target').includes('ACCEPT') || hasPort(zone, packet, query);
 }
 
 /** `block` describes a zone or a service. */
-async function hasPort(block: string, packet: Packet, ask: Ask): Promise<boolean> {
-  const ports = [...listIn(block, 'ports'), ...(packet.isSymmetric ? listIn(block, 'source-ports') : [])];
-  if (ports.some(range => covers(range, packet)) || listIn(block, 'protocols').includes('udp')) return true;
+async function hasPort(block: string, packet: Packet, query: Query): Promise<boolean> {
+  const ports = [...parseList(block, 'ports'), ...(packet.isSymmetric ? parseList(block, 'source-ports') : [])];
+  if (ports.some(range => covers(range, packet)) || parseList(block, 'protocols').includes('udp')) return true;
 
   // Each question takes a third of a second, so the usual service comes first.
-  const services = [...listIn(block, 'services'), ...listIn(block, 'includes')];
+  const services = [...parseList(block, 'services'), ...parseList(block, 'includes')];
   for (const service of new Set([...services.filter(name => name === 'high-availability'), ...services])) {
-    if (await hasPort(await ask(`--info-service=${service}`), packet, ask)) return true;
+    if (await hasPort(await query(`--info-service=${service}`), packet, query)) return true;
   }
   return false;
 }
@@ -106,7 +111,7 @@ function covers(range: string, { port }: Packet): boolean {
   return port >= Number(first) && port <= Number(last);
 }
 
-async function applies(richRule: string, packet: Packet, ask: Ask): Promise<boolean> {
+async function applies(richRule: string, packet: Packet, query: Query): Promise<boolean> {
   const value = (key: string) => new RegExp(` ${key}="(.*?)"`).exec(richRule)?.[1];
   const ends = [...richRule.matchAll(/(source|destination) (NOT )?\w+="(.*?)"/g)];
   const fits = ends.every(
@@ -120,6 +125,6 @@ async function applies(richRule: string, packet: Packet, ask: Ask): Promise<bool
     value('port'),
     value('protocol') ?? value('protocol value'),
   ];
-  if (service !== undefined) return hasPort(await ask(`--info-service=${service}`), packet, ask);
+  if (service !== undefined) return hasPort(await query(`--info-service=${service}`), packet, query);
   return port === undefined ? protocol === 'udp' : covers(`${port}/${protocol}`, packet);
 }

@@ -41,15 +41,15 @@ export async function savedNftables(node: BootNode): Promise<Firewall | undefine
 }
 
 function compare(packet: Packet, saved: Ruleset, running: Ruleset): Passage {
-  const [now, then] = [passageThrough(running, packet), passageThrough(saved, packet)];
+  const [now, afterReboot] = [judgePacket(running, packet), judgePacket(saved, packet)];
   // The peer is a member, so muster may misread these rules. Or only a connection from before them keeps the ring alive.
-  if (now === 'blocked') return then === 'open' ? 'open' : 'unknown';
+  if (now === 'blocked') return afterReboot === 'open' ? 'open' : 'unknown';
   // Rules that muster cannot follow are proven as long as they run.
   if (findRestriction(saved, running, 'all') === undefined) return 'open';
-  return now === 'replies-only' && then === now ? 'open' : then;
+  return now === 'replies-only' && afterReboot === now ? 'open' : afterReboot;
 }
 
-function passageThrough(ruleset: Ruleset, packet: Packet): Passage {
+function judgePacket(ruleset: Ruleset, packet: Packet): Passage {
   const bothWays = (state: Flow['state']): (boolean | undefined)[] =>
     (['input', 'output'] as const).map(hook => passes({ ...packet, hook, state }, ruleset));
   const first = bothWays('new');

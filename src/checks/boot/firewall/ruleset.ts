@@ -51,16 +51,20 @@ type Answer = boolean | undefined;
 /** The flow and the table that it is in. */
 type Walk = Flow & Omit<Ruleset, 'chains'>;
 
-const familyOf = ({ peer }: Packet): string => (peer.includes(':') ? 'ip6' : 'ip');
+const getNftFamily = ({ peer }: Packet): string => (peer.includes(':') ? 'ip6' : 'ip');
 
 export function passes(flow: Flow, { chains, rules, sets }: Ruleset): Answer {
   const hooks = [flow.hook, flow.hook === 'input' ? 'prerouting' : 'postrouting'];
   const bases = chains.filter(
-    ({ hook = '', family }) => hooks.includes(hook) && ['inet', familyOf(flow)].includes(family),
+    ({ hook = '', family }) => hooks.includes(hook) && ['inet', getNftFamily(flow)].includes(family),
   );
   const ends = bases.map(base => {
-    const isBeside = ({ family, table }: Placed) => family === base.family && table === base.table;
-    const possible = followChain(base.name, { ...flow, rules: rules.filter(isBeside), sets: sets.filter(isBeside) });
+    const isInSameTable = ({ family, table }: Placed) => family === base.family && table === base.table;
+    const possible = followChain(base.name, {
+      ...flow,
+      rules: rules.filter(isInSameTable),
+      sets: sets.filter(isInSameTable),
+    });
     return possible.map(verdict => (verdict === 'return' ? base.policy : verdict));
   });
   if (ends.some(possible => possible.every(verdict => verdict === 'drop'))) return false;
@@ -82,7 +86,7 @@ function followRule([statement, ...rest]: readonly Statement[], walk: Walk): Ver
   if (statement === undefined) return ['next'];
   const { match, limit } = statement;
   if (!match && !limit)
-    return verdictsOf(statement, walk).flatMap(verdict => (verdict === 'next' ? followRule(rest, walk) : verdict));
+    return followStatement(statement, walk).flatMap(verdict => (verdict === 'next' ? followRule(rest, walk) : verdict));
 
   // muster does not know the rate of the packets, so a limit gives no answer.
   const applies = match && matches(match, walk);
@@ -95,7 +99,7 @@ const verdicts: Readonly<Partial<Record<string, Verdict>>> = {
   ...{ counter: 'next', log: 'next', continue: 'next' },
 };
 
-function verdictsOf(statement: Statement, walk: Walk): Verdict[] {
+function followStatement(statement: Statement, walk: Walk): Verdict[] {
   const { jump, goto, vmap } = statement;
   if (goto) return followChain(goto.target, walk);
   if (jump) return followChain(jump.target, walk).map(verdict => (verdict === 'return' ? 'next' : verdict));
@@ -103,7 +107,7 @@ function verdictsOf(statement: Statement, walk: Walk): Verdict[] {
 
   for (const [right, then] of vmap.data.set) {
     const answer = matches({ op: '==', left: vmap.key, right }, walk);
-    if (answer !== false) return answer ? verdictsOf(then, walk) : ['unknown'];
+    if (answer !== false) return answer ? followStatement(then, walk) : ['unknown'];
   }
   return ['next'];
 }
@@ -111,15 +115,15 @@ function verdictsOf(statement: Statement, walk: Walk): Verdict[] {
 function matches({ op, left, right }: NonNullable<Statement['match']>, walk: Walk): Answer {
   // A term about another protocol never matches, even inside a mask or a concatenation.
   const protocols = JSON.stringify(left).match(/(?<="protocol":")\w+/g) ?? [];
-  if (protocols.some(name => !['udp', 'th', 'ether', familyOf(walk)].includes(name))) return false;
+  if (protocols.some(name => !['udp', 'th', 'ether', getNftFamily(walk)].includes(name))) return false;
 
-  const value = valueOf(left, walk);
+  const value = getPacketField(left, walk);
   if (value === undefined || !['==', '!=', 'in'].includes(op)) return undefined;
   const answer = contains(right, value, walk);
   return answer === undefined ? undefined : answer !== (op === '!=');
 }
 
-function valueOf({ payload, meta, ct }: Compound, walk: Walk): string | number | undefined {
+function getPacketField({ payload, meta, ct }: Compound, walk: Walk): string | number | undefined {
   const { hook, link, own, peer, port, state } = walk;
   if (ct) return ct.key === 'state' ? state : undefined;
   if (payload?.field === 'sport' && !walk.isSymmetric) return undefined;
