@@ -26,7 +26,7 @@ export interface Forecast {
   readonly findings: readonly Finding[];
 }
 
-/** A check gets this much beyond its patience, so that it can say itself which of its questions hangs. */
+/** A check gets this much beyond its timeout, so that it can report itself which of its parts hangs. */
 const graceMs: Milliseconds = 3000;
 
 const decidingChecks = checks.filter(row => 'decides' in row || 'predicts' in row);

@@ -10,7 +10,7 @@ export interface Outcome {
   readonly results: readonly Result[];
 }
 
-/** The owner has said so, or the input is that of the last boot without help. */
+/** The responsible tool accepts the input, or an unattended boot has succeeded with it. */
 export const passed: Outcome = { status: 'passed', results: [] };
 
 /** The node does not have what the check is about. */
@@ -26,7 +26,7 @@ export function passedWithLimit(limit: string): Outcome {
   return passedWith({ limit });
 }
 
-/** muster has proof. */
+/** Use this only if muster has proof that the next boot would go wrong. */
 export function failed(...alarms: readonly [Judged, ...Judged[]]): Outcome {
   return { status: 'failed', results: alarms };
 }

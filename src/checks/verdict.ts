@@ -33,7 +33,7 @@ export function cannotTell(doubt: string): NextBoot {
 
 /**
  * A prerequisite that only the cluster provides also looks as if the boot did not set it up. The advice for that would
- * be wrong for a resource, so only the circle counts.
+ * be wrong for a resource, so only the cycle counts.
  */
 export function withoutConsequences(results: readonly Result[]): Result[] {
   const isCycle = (result: Result): result is Judged =>

@@ -12,7 +12,10 @@ export async function addressOutlook(scopedAddress: string, node: RunningNode): 
   const links = await linksNow(node);
   const link = links.find(({ addresses }) => addresses.some(({ local }) => local === address));
   if (link)
-    return networkOutlook({ name: address, link: link.name, isIn: saved => isSaved(address, link, saved) }, node);
+    return networkOutlook(
+      { name: address, link: link.name, isConfiguredIn: saved => isSaved(address, link, saved) },
+      node,
+    );
 
   // No interface has the IP address now, but the network configuration on disk may still assign it at the next boot.
   // Somebody may have removed the address by hand, or configured it without applying it.

@@ -152,5 +152,6 @@ function findOldestNeededTime(
 ): Milliseconds {
   const since = (time: Milliseconds) =>
     observations.map((observation, index) => ((times[index] ?? 0) < time ? notCheckedYetObservation : observation));
-  return [...new Set(times)].sort((a, b) => b - a).find(time => combine(since(time)).status === 'met') ?? Infinity;
+  const newestFirst = [...new Set(times)].sort((left, right) => right - left);
+  return newestFirst.find(time => combine(since(time)).status === 'met') ?? Infinity;
 }

@@ -67,7 +67,7 @@ function concealArguments([first, ...rest]: readonly [string, ...string[]]): rea
   return rest.length === 0 ? [program] : [program, placeholder];
 }
 
-/** People paste the command of a message, so only a whole script is cut. */
+/** The limit is generous, because administrators copy the command from a message into their shell. */
 const maxShownLength = 200;
 
 /** Returns the command without its secrets, and quoted so that a shell would pass the same arguments. */

@@ -175,7 +175,7 @@ export interface CheckOptions extends Polling {
   readonly startsAgain?: boolean;
   /** True inside `not:`. */
   readonly isNegated?: boolean;
-  /** It is unset if muster only looks, as in `muster check`. */
+  /** It is unset if muster checks only once, as in `muster check`. */
   readonly run?: WaitingRun;
 }
 

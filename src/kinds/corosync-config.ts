@@ -36,7 +36,7 @@ interface Settings {
  * Once corosync.conf is valid, muster repeats `corosync -t` only at this long interval. Each run writes a line to the
  * journal, and only name resolution can change without an event.
  */
-const whenMet = 60_000;
+const intervalWhenMet = 60_000;
 /** The short time limit for `corosync -t` when no start depends on it, for example because corosync already runs. */
 export const briefLimit: Milliseconds = 10_000;
 /**
@@ -61,8 +61,8 @@ export const corosyncConfigKind = polledKind<Settings>({
   poll: (settings, ports) => ({
     look: createCheck(settings, ports),
     tryTimeout: maxTimeoutMs,
-    whenMet,
-    nudges(recheck, signal) {
+    intervalWhenMet,
+    subscribe(recheck, signal) {
       watchConf(ports, recheck, signal);
       localLinks.watch(ports, onChange(recheck), signal);
     },
@@ -150,7 +150,9 @@ export async function isMadeBySystemd(folder: string, { commands }: Ports, signa
   const argv = ['systemctl', 'show', ...properties, corosync];
   const { stdout } = await commands.run(argv, { timeout: briefLimit, signal });
 
-  const listFolders = (property: string, parent: string) =>
-    (new RegExp(`^${property}=(.*)$`, 'm').exec(stdout)?.[1] ?? '').split(' ').map(name => `${parent}/${name}`);
+  const listFolders = (property: string, parent: string): string[] => {
+    const names = new RegExp(`^${property}=(.*)$`, 'm').exec(stdout)?.[1] ?? '';
+    return names.split(' ').map(name => `${parent}/${name}`);
+  };
   return [...listFolders('StateDirectory', '/var/lib'), ...listFolders('LogsDirectory', '/var/log')].includes(folder);
 }

@@ -102,7 +102,8 @@ export function invalid(
 ): Tested {
   const lead = isFromLog ? `; ${logLeads.corosync}` : ': ';
   const problem = badName.test(message) ? 'has a name that does not resolve' : 'is not valid';
-  const reason = `${conf.path} ${problem}${lead}${message || `corosync -t ended with ${exitCode ?? signal ?? 'no status'}`}`;
+  const detail = message || `corosync -t ended with ${exitCode ?? signal ?? 'no status'}`;
+  const reason = `${conf.path} ${problem}${lead}${detail}`;
   if (!configErrorExitCodes.includes(exitCode))
     return { ...unmet(reason, 'see the error: corosync -t'), isUnproved: true };
   if (noOwnNode.test(message) && conf.text !== '' && clusterNodes(conf.text).length === 0) {

@@ -10,8 +10,8 @@ export function watchConf({ files }: Ports, onChanged: () => void, signal: Abort
 }
 
 /**
- * Returns a listener that calls `onChanged` only if the value differs from the last one. inotify and `ip monitor` also send
- * events when nothing relevant has changed.
+ * Returns a listener that calls `onChanged` only if the value differs from the last one. inotify and `ip monitor` also
+ * send events when nothing relevant has changed.
  */
 export function onChange(onChanged: () => void): (state: unknown) => void {
   let last: string | undefined;

@@ -55,7 +55,7 @@ export const dbusKind = eventKind({
         const onOwnerChange = (owned: boolean) => {
           isOwned = owned;
           if (owned) report(met(`${name} has an owner`));
-          else void askForReason({ look: checkOnce, report, isCurrent: () => !isOwned }, ports.clock, signal);
+          else void askForReason({ check: checkOnce, report, isCurrent: () => !isOwned }, ports.clock, signal);
         };
         ports.systemd.watchName(name, onOwnerChange, signal);
       },

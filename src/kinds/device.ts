@@ -49,7 +49,7 @@ export const deviceKind = eventKind({
     // No event reports when a multipath device loses its last path or regains one, so muster polls such a device.
     let hasMap = false;
 
-    const { look: checkOnce, watchEach } = pathsOf(device, count, ports.files, async path => {
+    const { check: checkOnce, watchEach } = pathsOf(device, count, ports.files, async path => {
       const observation = await observe(path, ports);
       const map = observation.status === 'met' ? await multipathMapOf(path, ports) : undefined;
       hasMap ||= map !== undefined;
@@ -61,7 +61,7 @@ export const deviceKind = eventKind({
     return {
       look: signal => untilAborted(checkOnce(), signal),
       watch(report, signal) {
-        const recheck = checker({ look: checkOnce, report, needsRetry }, ports.clock, signal);
+        const recheck = checker({ check: checkOnce, report, needsRetry }, ports.clock, signal);
         ports.files.watch(udevSocket, recheck, signal);
         watchEach((path, until) => {
           const unit = path.endsWith('/*') ? undefined : deviceUnitName(path);

@@ -18,7 +18,7 @@ const retryDelayMs = 2000;
 
 interface Check<Result> {
   /** Reads the current state after an event. Resolves with undefined if the listener should get no result this time. */
-  readonly look: () => Promise<Result | undefined>;
+  readonly check: () => Promise<Result | undefined>;
   readonly report: (result: Result) => void;
   readonly needsRetry?: (result: Result) => boolean;
 }
@@ -28,7 +28,7 @@ interface Check<Result> {
  * only say "something changed", such as those of inotify.
  */
 export function checker<Result>(
-  { look, report, needsRetry }: Check<Result>,
+  { check, report, needsRetry }: Check<Result>,
   clock: Clock,
   signal: AbortSignal,
 ): OneAtATime {
@@ -41,7 +41,7 @@ export function checker<Result>(
   };
 
   const recheck = oneAtATime(async () => {
-    const result = await look().catch(ignoreAbort(signal));
+    const result = await check().catch(ignoreAbort(signal));
     if (result === undefined || signal.aborted) return;
     report(result);
     if (needsRetry?.(result) && !isRetryDue) void retry();
@@ -55,11 +55,11 @@ export function checker<Result>(
  * the answer is `unknown`, and stops when a newer event arrives.
  */
 export async function askForReason(
-  { look, report, isCurrent }: { look: () => Promise<Observation>; report: Observer; isCurrent: () => boolean },
+  { check, report, isCurrent }: { check: () => Promise<Observation>; report: Observer; isCurrent: () => boolean },
   clock: Clock,
   signal: AbortSignal,
 ): Promise<void> {
-  for (let result = await look(); isCurrent() && !signal.aborted; result = await look()) {
+  for (let result = await check(); isCurrent() && !signal.aborted; result = await check()) {
     report(result);
     if (result.status !== 'unknown') return;
     await clock.sleep(retryDelayMs, signal).catch(ignoreAbort(signal));

@@ -55,7 +55,7 @@ export function withRules<Settings>(
 }
 
 /**
- * Defines the optional field `tryTimeout`, the time limit of one attempt to reach a server or program. `defaultMs` is
+ * Defines the optional field `tryTimeout`, the time limit of one check of a server or program. `defaultMs` is
  * its default.
  */
 export function tryTimeoutField(defaultMs: Milliseconds): Optional<Milliseconds> {

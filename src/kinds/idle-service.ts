@@ -16,8 +16,8 @@ import {
 import { met, unmet, type Observation, type WaitingRun } from './condition.ts';
 import type { UnitContext, UnitObservation } from './unit-condition.ts';
 
-/** Returns undefined for a unit that is simply down. `run` is set if muster waits for the service. */
-export async function judgeIdleService(
+/** Returns undefined for a unit that is simply down. While a `run` waits, this also records a stop on disk. */
+export async function judgeIdleServiceAndRecordStop(
   service: UnitDetails,
   context: UnitContext,
   { files, systemd }: Pick<Ports, 'files' | 'systemd'>,
@@ -36,7 +36,7 @@ export async function judgeIdleService(
   return { ...judgeOnDemand(service, { ...context, wasStopped }), dependsOn: sockets };
 }
 
-/** systemd stops a service once a unit in its BindsTo= has lost its start job. An earlier stop was somebody's order. */
+/** systemd stops a service once a unit in its BindsTo= has lost its start job. A person has caused any earlier stop. */
 async function isStoppedByParking(service: UnitFacts, systemd: Systemd, run: WaitingRun): Promise<boolean> {
   if (service.bindsTo.length === 0 || !hasRun(service) || !(await run.isParked(service.id))) return false;
   return (await systemd.list(service.bindsTo)).some(unit => isInactive(unit) && !startIsQueued(unit));
@@ -65,7 +65,7 @@ function hasRun({ activeExitAt, inactiveExitAt, inactiveEnterAt, stateChangeAt }
   return activeExitAt > 0 && activeExitAt >= inactiveExitAt && stateChangeAt <= inactiveEnterAt;
 }
 
-/** systemd shows a stopped service like one that has exited. This file tells later attempts and `muster check`. */
+/** systemd shows a stopped service like one that has exited. So later runs and `muster check` read this file. */
 const getStopRecordPath = ({ id }: UnitFacts): string => `/run/muster/stopped/${id}`;
 
 /** Without the record only this run knows of the stop, so a full /run does no harm. */

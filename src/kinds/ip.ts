@@ -86,7 +86,7 @@ export function subject<State extends object>(
 ): Subject<State> {
   const hasFailed = (reading: State | IpProblem): reading is IpProblem => 'problem' in reading;
   const watch = shareWatch<State | IpProblem>((ports, report, signal) => {
-    const recheck = checker({ look: () => read(ports, signal), report, needsRetry: hasFailed }, ports.clock, signal);
+    const recheck = checker({ check: () => read(ports, signal), report, needsRetry: hasFailed }, ports.clock, signal);
     // If `ip monitor` is already running, a new watcher must read the state once by itself. After that, it reads again
     // whenever the monitor reports a change.
     const changed: Listener<string> = (line, hasJoined) => {
@@ -146,8 +146,8 @@ function shareWatch<Value>(watch: Watch<Value>): Watch<Value> {
 type Query<Source, Answer> = (source: Source, signal: AbortSignal) => Promise<Answer>;
 
 /**
- * Wraps `query` so that simultaneous calls with the same `source` share one request and its answer. A later call makes a
- * new request. The request is aborted only when all its callers have aborted.
+ * Wraps `query` so that simultaneous calls with the same `source` share one request and its answer. A later call makes
+ * a new request. The request is aborted only when all its callers have aborted.
  */
 export function sharedQuestion<Source extends object, Answer>(query: Query<Source, Answer>): Query<Source, Answer> {
   const pending = new WeakMap<Source, ReturnType<typeof begin>>();
@@ -261,7 +261,10 @@ const queryLinks = sharedQuestion(async (commands: Commands, signal) => {
 });
 
 /** Returns all links, or why they could not be read. Rejects only on abort. */
-export function readLinks({ commands }: Pick<Ports, 'commands'>, signal: AbortSignal): ReturnType<typeof queryLinks> {
+export function readLinks(
+  { commands }: Pick<Ports, 'commands'>,
+  signal: AbortSignal,
+): Promise<{ links: Link[] } | IpProblem> {
   return queryLinks(commands, signal);
 }
 

@@ -124,7 +124,8 @@ class Initiator {
     const logins = await this.#listLoginArguments();
     const results = await Promise.all(logins.map(args => this.#iscsiadm('node', args)));
     const withRecord = results.filter(({ exitCode }) => exitCode !== noRecordExitCode);
-    this.refusal = (withRecord.length > 0 ? withRecord : results).map(parseLoginError).find(Boolean) ?? '';
+    const relevant = withRecord.length > 0 ? withRecord : results;
+    this.refusal = relevant.map(parseLoginError).find(Boolean) ?? '';
   }
 
   /**

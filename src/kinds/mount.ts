@@ -79,9 +79,8 @@ export const mountKind = eventKind({
     const unit = mountUnitName(mount);
     if (unit === undefined) throw new Error(`no mount unit can stand for ${mount}`);
     const mounted = withResourceHint(mount, unitCondition(unit, judgeMount(mount), ports), ports);
-    return fstype === undefined && options.length === 0 && !writable
-      ? mounted
-      : withTableCheck(settings, mounted, ports);
+    const needsMountTable = fstype !== undefined || options.length > 0 || writable === true;
+    return needsMountTable ? withTableCheck(settings, mounted, ports) : mounted;
   },
 });
 
@@ -94,8 +93,12 @@ function withResourceHint(path: string, mounted: Condition, { files }: Ports): C
     agent.endsWith(':Filesystem') && simplifyPath(parameters.get('directory') ?? '') === path;
   let reading: Promise<unknown> | undefined;
   let resource: Resource | undefined;
-  const readOnce = () =>
-    (reading ??= readCib(files).then(cib => (resource = cib?.resources.find(mountsPath)), logError));
+  const loadResourceOnce = (): Promise<unknown> => {
+    reading ??= readCib(files).then(cib => {
+      resource = cib?.resources.find(mountsPath);
+    }, logError);
+    return reading;
+  };
 
   const correctHint = (mountResult: Observation): Observation => {
     if (mountResult.reasonCode !== 'no-mount-unit' || resource === undefined) return mountResult;
@@ -105,7 +108,7 @@ function withResourceHint(path: string, mounted: Condition, { files }: Ports): C
   return {
     async look(signal) {
       const mountResult = await mounted.look(signal);
-      if (mountResult.reasonCode === 'no-mount-unit') await untilAborted(readOnce(), signal);
+      if (mountResult.reasonCode === 'no-mount-unit') await untilAborted(loadResourceOnce(), signal);
       return correctHint(mountResult);
     },
     watch(report, signal) {
@@ -120,7 +123,7 @@ function withResourceHint(path: string, mounted: Condition, { files }: Ports): C
         const mayWait = latest === undefined && mountResult.reasonCode === 'no-mount-unit';
         latest = mountResult;
         if (!mayWait) report(correctHint(mountResult));
-        else void readOnce().then(() => reportIfCurrent(mountResult));
+        else void loadResourceOnce().then(() => reportIfCurrent(mountResult));
       }, signal);
     },
   };
@@ -152,11 +155,11 @@ export function judgeMount(path: string): UnitRules {
   };
 }
 
-function explainUnmounted(path: string, details: UnitDetails, { starters, lacking }: UnitContext): Observation {
+function explainUnmounted(path: string, details: UnitDetails, { starters, blockers }: UnitContext): Observation {
   const { name } = details;
   const absent = `${path} is not mounted`;
   const start = `systemctl start ${shellQuote(name)}`;
-  const device = lacking.find(isDevice);
+  const device = blockers.find(isDevice);
   if (startIsQueued(details) && device) {
     const hint = 'systemd gives up after 90s, or after x-systemd.device-timeout=; see: lsblk';
     return unmet(`${absent} yet, because its mount waits for the device ${pathOfUnit(device.name)}`, hint);
@@ -174,7 +177,7 @@ function explainUnmounted(path: string, details: UnitDetails, { starters, lackin
   const skipped = unmetConditions(details) === '' ? undefined : whySkipped(details);
   if (skipped) return unmet(`${absent}, because ${name} ${skipped.fact}`, skipped.remedy);
 
-  const check = lacking.find(state => !isDevice(state));
+  const check = blockers.find(state => !isDevice(state));
   if (check) {
     const hint = `see why: journalctl -b -u ${shellQuote(check.name)}; after the repair: ${start}`;
     return unmet(`${absent}, because the check of its file system failed`, hint);
@@ -217,22 +220,23 @@ function withTableCheck(wanted: Settings, mounted: Condition, { files, clock }: 
   const unreadable = asUnknown(`${wanted.mount} is mounted, but the table of mounts cannot be read`);
   const inspect = (mountResult: Observation) =>
     mountResult.status === 'met' ? judgeByTable(wanted, files).catch(unreadable) : Promise.resolve(mountResult);
-  let check: OneAtATime | undefined;
+  let recheck: OneAtATime | undefined;
 
   return {
     look: async signal => untilAborted(inspect(await mounted.look(signal)), signal),
     watch(report, signal) {
       let mountResult: Observation | undefined;
-      const changed = checker({ look: async () => mountResult && (await inspect(mountResult)), report }, clock, signal);
+      const check = async () => mountResult && (await inspect(mountResult));
+      const changed = checker({ check, report }, clock, signal);
 
       mounted.watch(observation => {
         mountResult = observation;
         changed();
       }, signal);
       files.watchMounts(changed, signal);
-      check = changed;
+      recheck = changed;
     },
-    catchUp: () => lookAgain(check),
+    catchUp: () => lookAgain(recheck),
   };
 }
 

@@ -28,7 +28,7 @@ export function describePattern(path: string, count: number | undefined): string
  * `*` pattern.
  */
 interface PathChecker {
-  readonly look: () => Promise<Observation>;
+  readonly check: () => Promise<Observation>;
   /**
    * Calls `watchOne` for each path whose change could alter the result of the check. A path that ends in a `*`
    * component stands for all entries of that folder.
@@ -41,7 +41,7 @@ type Observe = (path: string) => Promise<Observation>;
 export function pathsOf(pattern: string, count: number | undefined, files: Reader, observe: Observe): PathChecker {
   const checkOne = (path: string) => observe(path).catch(asUnknown(`${path} cannot be checked`));
   if (count === undefined)
-    return { look: () => checkOne(pattern), watchEach: (watchOne, signal) => watchOne(pattern, signal) };
+    return { check: () => checkOne(pattern), watchEach: (watchOne, signal) => watchOne(pattern, signal) };
 
   let updateWatches: ((paths: ReadonlySet<string>) => void) | undefined;
   const checkAll = async () => {
@@ -51,7 +51,7 @@ export function pathsOf(pattern: string, count: number | undefined, files: Reade
   };
 
   return {
-    look: () => checkAll().catch(asUnknown(`${pattern} cannot be checked`)),
+    check: () => checkAll().catch(asUnknown(`${pattern} cannot be checked`)),
     watchEach(watchOne, signal) {
       const watches = new Map<string, AbortController>();
       updateWatches = paths => {

@@ -64,7 +64,7 @@ function createPathCondition(settings: Settings, { files, clock }: Ports): Condi
   const paths = pathsOf(settings.path, settings.count, reader, path => observe(path, settings, reader));
 
   const checkOnce = async (signal: AbortSignal): Promise<Observation> => {
-    const checking = hanging ?? paths.look();
+    const checking = hanging ?? paths.check();
     const observation = await unlessStalled(
       checking,
       { limit: stallTimeoutMs, progressAt: () => answeredAt },
@@ -94,7 +94,7 @@ function createPathCondition(settings: Settings, { files, clock }: Ports): Condi
       };
 
       const needsRetry = ({ status }: Observation) => status === 'unknown' && !hanging;
-      const changed = checker({ look: checkUnlessHanging, report, needsRetry }, clock, signal);
+      const changed = checker({ check: checkUnlessHanging, report, needsRetry }, clock, signal);
       recheck = changed;
       paths.watchEach((path, until) => files.watch(path, changed, until), signal);
       recheck();

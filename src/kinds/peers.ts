@@ -41,7 +41,7 @@ export const peersKind = polledKind({
   rehearsed: () => ['enough other nodes answered', unmet('too few other nodes answered'), 2 * connectTimeout],
   poll: ({ peers, port }, ports) => ({
     tryTimeout: 15_000,
-    nudges: (recheck, signal) => watchConf(ports, recheck, signal),
+    subscribe: (recheck, signal) => watchConf(ports, recheck, signal),
     async look(signal) {
       const nodes = await readNodes(ports).catch(asUnknown(`${usualConf} cannot be read`));
       if ('status' in nodes) return nodes;

@@ -62,8 +62,8 @@ const pingErrors: readonly (readonly [RegExp, string, NetworkReasonCode])[] = [
 ];
 
 /**
- * Sends one ICMP echo with the `ping` of iputils, and waits up to `timeoutMs` for the reply, or 2 s without it. The result
- * is `broken` if `ping` is not installed. Rejects only on abort.
+ * Sends one ICMP echo with the `ping` of iputils, and waits up to `timeoutMs` for the reply, or 2 s without it. The
+ * result is `broken` if `ping` is not installed. Rejects only on abort.
  */
 export async function echo(
   ports: Ports,

@@ -9,7 +9,7 @@ import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { unknown, type Condition, type Kind, type Observation, type Observer, type Polling } from './condition.ts';
 
-interface Poll {
+export interface PolledCheck {
   /** Checks the prerequisite once. If that takes longer than `tryTimeout`, muster soon stops waiting for the result. */
   readonly look: (signal: AbortSignal) => Promise<Observation>;
   readonly tryTimeout: Milliseconds;
@@ -17,16 +17,16 @@ interface Poll {
    * The pause between checks while the prerequisite is met, for which the last result stays valid. It defaults to the
    * prerequisite's `every`.
    */
-  readonly whenMet?: Milliseconds;
+  readonly intervalWhenMet?: Milliseconds;
   /**
-   * Subscribes to events, such as a change of corosync.conf, and calls `again` to run the next check without the pause.
-   * Only some polled prerequisites have such events.
+   * Subscribes to events, such as a change of corosync.conf, and calls `recheck` to run the next check without the
+   * pause. Only some polled prerequisites have such events.
    */
-  readonly nudges?: (recheck: () => void, signal: AbortSignal) => void;
+  readonly subscribe?: (recheck: () => void, signal: AbortSignal) => void;
 }
 
 interface PolledKind<Settings> extends Omit<Kind<Settings>, 'polled' | 'condition'> {
-  readonly poll: (settings: Settings, ports: Ports) => Poll;
+  readonly poll: (settings: Settings, ports: Ports) => PolledCheck;
 }
 
 export function polledKind<Settings>({ poll, ...kind }: PolledKind<Settings>): Kind<Settings> {
@@ -48,8 +48,8 @@ const maxCatchUpRounds = 5;
  */
 const graceMs = 1000;
 
-export function pollingCondition(poll: Poll, polling: Polling, ports: Ports): Condition {
-  const freshFor = poll.whenMet ?? polling.every;
+export function pollingCondition(poll: PolledCheck, polling: Polling, ports: Ports): Condition {
+  const freshFor = poll.intervalWhenMet ?? polling.every;
   /**
    * Resolves when muster has checked the prerequisite again after the latest event, such as a change of corosync.conf,
    * and has reported the result.
@@ -57,14 +57,14 @@ export function pollingCondition(poll: Poll, polling: Polling, ports: Ports): Co
   let latestRecheck = Promise.resolve(undefined);
 
   async function watch(report: Observer, signal: AbortSignal): Promise<void> {
-    const planPoll = () => ({ nudge: new AbortController(), reported: Promise.withResolvers<undefined>() });
+    const planPoll = () => ({ wakeUp: new AbortController(), reported: Promise.withResolvers<undefined>() });
     let next = planPoll();
 
     // If an event arrives while a check runs, another check must follow, because the running one may have seen the old
     // state.
-    poll.nudges?.(() => {
+    poll.subscribe?.(() => {
       latestRecheck = next.reported.promise;
-      next.nudge.abort();
+      next.wakeUp.abort();
     }, signal);
 
     for (let pollCount = 0; !signal.aborted;) {
@@ -76,10 +76,9 @@ export function pollingCondition(poll: Poll, polling: Polling, ports: Ports): Co
 
       // A met condition is checked at long intervals. If it is lost, the short intervals begin again.
       const isMet = observation.status === 'met';
-      const wake = AbortSignal.any([signal, next.nudge.signal]);
-      await ports.clock
-        .sleep(isMet ? freshFor : delayAfter(pollCount, polling, ports.random), wake)
-        .catch(ignoreAbort(wake));
+      const wake = AbortSignal.any([signal, next.wakeUp.signal]);
+      const pauseMs = isMet ? freshFor : delayAfter(pollCount, polling, ports.random);
+      await ports.clock.sleep(pauseMs, wake).catch(ignoreAbort(wake));
       pollCount = isMet || wake.aborted ? 0 : pollCount + 1;
     }
   }
@@ -99,17 +98,19 @@ export function pollingCondition(poll: Poll, polling: Polling, ports: Ports): Co
     look: signal => checkWithTimeout(poll, ports, signal),
     watch: (report, signal) => void watch(report, signal).catch(ignoreAbort(signal)),
     freshFor,
-    catchUp: poll.nudges && catchUp,
+    catchUp: poll.subscribe && catchUp,
   };
 }
 
-/** Returns the pause after try number `pollCount` (from 0). Jitter only shortens it, so `every` is the longest pause. */
+/**
+ * Returns the pause after poll number `pollCount` (from 0). Jitter only shortens it, so `every` is the longest pause.
+ */
 export function delayAfter(pollCount: number, polling: Polling, random: () => number): Milliseconds {
   const delay = Math.min(polling.every, polling.initial * polling.factor ** pollCount);
   return polling.jitter ? delay * (1 - random() / 4) : delay;
 }
 
-async function checkWithTimeout(poll: Poll, ports: Ports, signal: AbortSignal): Promise<Observation> {
+async function checkWithTimeout(poll: PolledCheck, ports: Ports, signal: AbortSignal): Promise<Observation> {
   const finished = new AbortController();
   const ending = AbortSignal.any([signal, finished.signal]);
   const describeTimeout = () => unknown(`no answer within ${formatDuration(poll.tryTimeout)}`);
@@ -117,9 +118,8 @@ async function checkWithTimeout(poll: Poll, ports: Ports, signal: AbortSignal): 
 
   try {
     const observation = await untilAborted(Promise.race([poll.look(ending), timeout]), signal);
-    return observation.hint === undefined
-      ? observation
-      : { ...observation, hint: await forThisNode(observation.hint, ports.files) };
+    if (observation.hint === undefined) return observation;
+    return { ...observation, hint: await forThisNode(observation.hint, ports.files) };
   } finally {
     finished.abort();
     timeout.catch(logError);

@@ -113,8 +113,8 @@ export function judgeResource(name: string, view: CrmView, localNode: string | u
 }
 
 /**
- * Returns a predicate: does a resource run on the node `localNode`, or on any node if `localNode` is undefined? For a resource
- * inside a bundle, the host of its container counts, because crm_mon shows the bundle's guest node.
+ * Returns a predicate: does a resource run on the node `localNode`, or on any node if `localNode` is undefined? For a
+ * resource inside a bundle, the host of its container counts, because crm_mon shows the bundle's guest node.
  */
 function createLocationPredicate({ resources }: CrmView, localNode: string | undefined): ResourcePredicate {
   const replicas = Map.groupBy(resources, ({ replica }) => replica);

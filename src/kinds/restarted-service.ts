@@ -15,7 +15,7 @@ export function mayHaveCrashed(state: UnitState, { failures }: UnitHistory): boo
   return failures !== 'none' && unitType(state.id) === 'service' && isUp(state) && state.subState !== 'exited';
 }
 
-/** Returns undefined if the running service counts. It also does if systemd gives no answer. */
+/** Returns undefined if the service has stayed up long enough, or if systemd gives no answer. */
 export async function checkUptime(
   unit: string,
   { failures }: UnitHistory,

@@ -132,11 +132,8 @@ export async function checkRingAddresses(
       : `no interface has one of the ring addresses in corosync.conf: ${shortList(shown)}`;
   if (wanted.every(isLoopback))
     return unmet(reason, `peers cannot reach a loopback address; ${correctHosts}`, 'ring-loopback');
-  return unmet(
-    reason,
-    ringHint(missing.flatMap(({ answers }) => answers).find(isLocal), isVersion2),
-    'no-ring-address',
-  );
+  const unusedAddress = missing.flatMap(({ answers }) => answers).find(isLocal);
+  return unmet(reason, ringHint(unusedAddress, isVersion2), 'no-ring-address');
 }
 
 /**

@@ -38,7 +38,9 @@ export const spaceKind = polledKind({
 export function bytesOf(free: string, size: number): number {
   const [, number, prefix, binary, byte] = amount.exec(free) ?? [];
   if (prefix === undefined) return (Number(number) / 100) * size;
-  return Number(number) * (binary === '' && byte !== '' ? 1000 : 1024) ** ' KMGT'.indexOf(prefix.toUpperCase());
+  const isDecimal = binary === '' && byte !== '';
+  const exponent = ' KMGT'.indexOf(prefix.toUpperCase());
+  return Number(number) * (isDecimal ? 1000 : 1024) ** exponent;
 }
 
 async function observe(path: string, free: string, files: Files): Promise<Observation> {

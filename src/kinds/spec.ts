@@ -39,8 +39,8 @@ export type ConditionSpec = {
 }[KindKey];
 
 /**
- * Builds the runnable check for a parsed prerequisite. With `createOverride`, a simulated boot can replace that check, or any
- * nested one, by a fake.
+ * Builds the runnable check for a parsed prerequisite. With `createOverride`, a simulated boot can replace that check,
+ * or any nested one, by a fake.
  */
 export function conditionOf(
   spec: ConditionSpec,
@@ -50,11 +50,9 @@ export function conditionOf(
 ): Condition {
   const create = (part: PartSpec, isNegated: boolean): Condition => {
     const kind = kindOf(part);
+    const createPart = (inner: PartSpec) => create(inner, isNegated || part.kind === 'not');
     const condition =
-      createOverride?.(part) ??
-      kind.condition(part.settings, ports, { ...options, isNegated }, inner =>
-        create(inner, isNegated || part.kind === 'not'),
-      );
+      createOverride?.(part) ?? kind.condition(part.settings, ports, { ...options, isNegated }, createPart);
     return isNegated && kind.parts === undefined ? filtered(condition, unlessBlind) : condition;
   };
   return filtered(create(spec, false), redactObservation);

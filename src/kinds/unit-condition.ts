@@ -37,7 +37,7 @@ export interface UnitContext extends UnitHistory {
    * The dependencies that keep the unit from starting: device units that are missing, and systemd-fsck units that
    * failed.
    */
-  readonly lacking: readonly UnitState[];
+  readonly blockers: readonly UnitState[];
 }
 
 export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Condition {
@@ -51,13 +51,12 @@ export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Con
     if (result) return result;
 
     const { triggeredBy, upheldBy, requires, bindsTo } = details;
-    const [triggers, needed] = await Promise.all([
-      listStates([...triggeredBy, ...upheldBy]),
-      listStates([...new Set([...requires, ...bindsTo])].filter(name => /^systemd-fsck@|\.device$/.test(name))),
-    ]);
+    const dependencies = [...new Set([...requires, ...bindsTo])];
+    const storageUnits = dependencies.filter(name => /^systemd-fsck@|\.device$/.test(name));
+    const [triggers, needed] = await Promise.all([listStates([...triggeredBy, ...upheldBy]), listStates(storageUnits)]);
     const starters = triggers.filter(({ activeState }) => activeState === 'active').map(({ id }) => id);
-    const lacking = needed.filter(state => (isDevice(state) ? !isUp(state) : state.activeState === 'failed'));
-    const observation = await rules.byDetails(details, { ...history, starters, lacking });
+    const blockers = needed.filter(state => (isDevice(state) ? !isUp(state) : state.activeState === 'failed'));
+    const observation = await rules.byDetails(details, { ...history, starters, blockers });
 
     const hasFailed = observation.status !== 'met' && (details.activeState === 'failed' || restartIsDue(details));
     const lastLogLine = hasFailed ? await askLastWords(ports, details, signal) : undefined;
@@ -69,7 +68,8 @@ export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Con
   async function checkOnce(signal: AbortSignal): Promise<Observation> {
     const [state] = await systemd.list([unit]);
     if (!state) return unknown(`${unit}: systemd did not tell its state`);
-    return toObservation(await (rules.byState(state, noHistory) ?? explain(noHistory, signal)));
+    const result = await (rules.byState(state, noHistory) ?? explain(noHistory, signal));
+    return toObservation(result);
   }
 
   function watch(report: Observer, signal: AbortSignal): void {
@@ -90,7 +90,8 @@ export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Con
     }
 
     function recheck(): void {
-      const thisCheck = (latestCheck += 1);
+      latestCheck += 1;
+      const thisCheck = latestCheck;
       const byState = latest && rules.byState(latest, history);
       if (byState && !(byState instanceof Promise)) {
         report(byState);
@@ -100,11 +101,8 @@ export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Con
       // muster retries the request for the unit's details if it fails. A new event comes when systemd is back after an
       // outage, but not after a single lost D-Bus call.
       const checkDetails = () => (byState ?? explain(history, signal)).catch(onSystemdError);
-      void askForReason(
-        { look: checkDetails, report: publish, isCurrent: () => thisCheck === latestCheck },
-        clock,
-        signal,
-      );
+      const isCurrent = () => thisCheck === latestCheck;
+      void askForReason({ check: checkDetails, report: publish, isCurrent }, clock, signal);
     }
 
     const onStateChange = (state: UnitState): void => {

@@ -12,7 +12,7 @@ export interface UnitHistory {
 
 export const noHistory: UnitHistory = { ran: false, wasStopped: false, failures: 'unknown' };
 
-/** Returns the history after a change from the state `before`, which is undefined at the first look. */
+/** Returns the history after a change from the state `before`, which is undefined for the first state. */
 export function updateHistory(history: UnitHistory, before: UnitState | undefined, state: UnitState): UnitHistory {
   const wasStopped = isStopRequest(before, state) || (history.wasStopped && !runsAgain(before, state));
   // systemd 239 does not signal the state `failed` before an automatic restart.

@@ -20,7 +20,7 @@ import {
 } from './condition.ts';
 import { eventKind } from './event-driven.ts';
 import { optional, textField, unitPattern, withRules } from './fields.ts';
-import { judgeIdleService } from './idle-service.ts';
+import { judgeIdleServiceAndRecordStop } from './idle-service.ts';
 import { checkUptime, mayHaveCrashed } from './restarted-service.ts';
 import { unitCondition, type UnitContext, type UnitRules } from './unit-condition.ts';
 
@@ -69,8 +69,11 @@ export const unitKind = eventKind({
     if (state === 'finished' && unitType(unit) !== 'service')
       refuse('state', '`finished` is for services only: other units run nothing that could finish');
   }),
-  describe: ({ unit, state, start }) =>
-    `unit ${unit}${state === 'active' ? '' : ` ${state}`}${start === true ? ', started by muster' : ''}`,
+  describe({ unit, state, start }) {
+    const stateSuffix = state === 'active' ? '' : ` ${state}`;
+    const startSuffix = start === true ? ', started by muster' : '';
+    return `unit ${unit}${stateSuffix}${startSuffix}`;
+  },
   condition({ unit, state, start }, ports, { startsAgain, isNegated, run }) {
     // Under `not:`, a service that is idle must not count, and one that has just restarted must.
     const isInOperation = state === 'active' && isNegated !== true;
@@ -89,7 +92,7 @@ export const unitKind = eventKind({
   },
 });
 
-/** Adds to the rules of `state: active` that a running service may not count, and that an idle one may. */
+/** Extends `state: active`. A service that has just crashed is unmet, and one that runs on demand may be met. */
 function withServiceRules(rules: UnitRules, ports: Ports, run: WaitingRun | undefined): UnitRules {
   return {
     byState(state, history) {
@@ -100,12 +103,12 @@ function withServiceRules(rules: UnitRules, ports: Ports, run: WaitingRun | unde
     async byDetails(details, context) {
       const observation = await rules.byDetails(details, context);
       if (observation.status !== 'unmet') return observation;
-      return (await judgeIdleService(details, context, ports, run)) ?? observation;
+      return (await judgeIdleServiceAndRecordStop(details, context, ports, run)) ?? observation;
     },
   };
 }
 
-/** Has the run start a service that waits for its first client. */
+/** Starts a socket-activated service once, because its first client may be the cluster itself. */
 function withFirstStart(condition: Condition, toStart: UnitToStart, run: WaitingRun): Condition {
   let isRequested = false;
   const watch: Condition['watch'] = (report, signal) =>
@@ -121,8 +124,8 @@ function withFirstStart(condition: Condition, toStart: UnitToStart, run: Waiting
 // The following functions say what the state of a unit means for `unit:`. They have no side effects.
 
 /**
- * Returns the functions that judge a unit against the `state:` of its prerequisite. `isStartPending` is true if muster will
- * start the unit, but has not done so yet.
+ * Returns the functions that judge a unit against the `state:` of its prerequisite. `isStartPending` is true if muster
+ * will start the unit, but has not done so yet.
  */
 function createUnitRules(wanted: WantedState, isStartPending = false): UnitRules {
   if (wanted === 'inactive') return { byState: judgeInactiveByState, byDetails: observeInactive };
@@ -233,7 +236,8 @@ function hasFinished({ service, ...unit }: UnitDetails, { ran }: UnitContext, wa
   if (!service || unit.activeState !== 'inactive' || service.result !== 'success') return false;
   const isOneshot = service.type === 'oneshot' && !service.remainAfterExit;
   const wasReset = unit.stateChangeAt > unit.inactiveEnterAt;
-  return (isOneshot || wanted === 'finished') && (ran || (unit.inactiveEnterAt > 0 && !wasReset));
+  const hasRun = ran || (unit.inactiveEnterAt > 0 && !wasReset);
+  return hasRun && (isOneshot || wanted === 'finished');
 }
 
 function explainDown(details: UnitDetails, starterUnits: readonly string[]): Observation {

@@ -28,7 +28,7 @@ interface Entry<Answer> {
 const day: Milliseconds = 86_400_000;
 /** A time-out may stem from a busy moment, but some programs never finish. */
 const retryDelays: readonly Milliseconds[] = [0, 600_000, 3_600_000, 21_600_000];
-/** An alarm that stands needs an answer to end. */
+/** Only an answer clears an alarm, so muster retries sooner while there is one. */
 const maxDelayAfterAlarm: Milliseconds = 600_000;
 
 /** A mere query of rpm touches the other files of its folder. */
@@ -41,7 +41,7 @@ const packageDatabases = [
 
 /**
  * `run` returns JSON, or undefined for the time-out of a program that may never finish. Nothing is kept if it throws. A
- * thorough question always runs it, and so brings monitoring up to date.
+ * thorough forecast always runs it, and so brings monitoring up to date.
  */
 export async function cachedDaily<Answer>(
   { key, paths, values, isAlarm }: DailyQuestion<NonNullable<Answer>>,

@@ -126,7 +126,7 @@ async function forecastLink({ link }: SettingsByKind['link'], node: RunningNode)
   const links = await linksNow(node);
   const name = links.find(({ names }) => names.includes(link))?.name;
   if (name === undefined) return notKnown(`${link} does not exist`);
-  return networkOutlook({ name, link: name, isIn: () => true }, node);
+  return networkOutlook({ name, link: name, isConfiguredIn: () => true }, node);
 }
 
 async function forecastSbdDisks(node: RunningNode, forecastPart: PartForecaster): Promise<Outlook> {

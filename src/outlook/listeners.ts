@@ -92,7 +92,9 @@ export function isAddressOf(socket: SocketEndpoint, address: string): boolean {
   return 'path' in socket ? inRun(address) === inRun(socket.path) : address.endsWith(`:${socket.port}`);
 }
 
-/** Returns the words of a row for each address on which systemd listens: the address, its socket unit and its service. */
+/**
+ * Returns the words of a row for each address on which systemd listens: the address, its socket unit and its service.
+ */
 export async function listSocketUnits(commands: Commands, signal: AbortSignal): Promise<string[][]> {
   const argv = ['systemctl', 'list-sockets', '--no-legend', '--full'];
   const { stdout } = await commands.run(argv, { timeout: 10_000, signal });

@@ -5,9 +5,9 @@
 import type { Finding } from '../messages/findings.ts';
 
 /**
- * `unknown` means that nothing speaks against a start, but something is not checked. `stays-down` means that the node is
- * held, cannot start, could not run a resource or would harm its peers. `disabled` means that nothing would start the
- * cluster.
+ * `unknown` means that nothing speaks against a start, but something is not checked. `stays-down` means that the node
+ * is held, cannot start, could not run a resource or would harm its peers. `disabled` means that nothing would start
+ * the cluster.
  */
 export const nextBootOutcomes = ['starts', 'unknown', 'waits', 'stays-down', 'disabled'] as const;
 

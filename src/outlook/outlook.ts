@@ -1,5 +1,5 @@
 /**
- * An outlook is the prediction of whether a prerequisite is met again at the next boot. The modules in this folder make
+ * Defines the forecast of whether a prerequisite is met again at the next boot. The modules in this folder make
  * it for units, mounts, devices, paths and the network.
  */
 import type { PartSpec } from '../kinds/condition.ts';

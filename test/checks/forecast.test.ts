@@ -94,7 +94,7 @@ it.each([
 describe('a command', () => {
   const failing: Setup = { it: 'any: [{ command: [probe] }]', commands: { probe: { exitCode: 1 } }, lastBoot: 'met' };
 
-  it.each([false, true])('gives the same answer if the question is quick: %s', async isQuick => {
+  it.each([false, true])('gives the same verdict in a quick forecast: %s', async isQuick => {
     expect(await answerOf({ ...failing, isQuick })).toBe('unmet-now');
   });
 
@@ -256,7 +256,7 @@ describe('without an answer from systemd', () => {
     });
   });
 
-  it('a cancelled question gets no verdict', async () => {
+  it('an aborted forecast gives no verdict', async () => {
     await expect(forecastWith(failing, AbortSignal.abort(new Error('cancelled')))).rejects.toThrow('cancelled');
   });
 });
@@ -308,7 +308,7 @@ describe('a check that does not finish', () => {
   it.each([
     [{ takes: Infinity }, true],
     [{ exitCode: 127 }, false],
-  ])('is one whose tool has %j: %s', async (answer, isUnfinished) => {
+  ])('a tool that ends with %j leaves its check unfinished: %s', async (answer, isUnfinished) => {
     const { outcome, unfinished } = await nextBootOf({ commands: { 'corosync-cmapctl': answer } });
     expect([outcome, unfinished !== undefined]).toEqual(['unknown', isUnfinished]);
   });

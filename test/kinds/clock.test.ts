@@ -23,7 +23,7 @@ testContract({
 describe('clock: explanations', () => testExplanations(clocks));
 
 describe('clock', () => {
-  it('names itself with all that it asks', () => {
+  it('includes all its settings in its description', () => {
     const settings = { clock: 'synchronised', daemon: 'chrony', maxOffset: 50 } as const;
     expect(kinds.clock.describe(settings, String)).toBe('clock synchronised by chrony, within 50ms');
   });

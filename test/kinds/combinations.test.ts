@@ -5,28 +5,28 @@ import { flag, portal, runs, store } from './support/parts.ts';
 import { createWorld, polling, record } from './support/world.ts';
 
 describe('a combination', () => {
-  it('tells what is decided without waiting for a part that hangs', async () => {
+  it('reports a certain result without waiting for a part that hangs', async () => {
     const world = createWorld();
     world.network.set('10.9.0.1:3260', 'silent');
     world.network.set('10.9.0.2:3260', 'open');
     const recorder = await record(conditionOf(specOf('any', { parts: [portal(1), portal(2)] }), polling, world), world);
-    expect(recorder.told).toEqual([{ status: 'met', reason: '1 of 2 met: 10.9.0.2:3260 is open' }]);
+    expect(recorder.reported).toEqual([{ status: 'met', reason: '1 of 2 met: 10.9.0.2:3260 is open' }]);
     recorder.abort.abort();
   });
 
-  it('says nothing while a part that was not looked at yet could make the difference', async () => {
+  it('reports nothing while an unchecked part could change the result', async () => {
     const world = createWorld();
     world.network.set('10.9.0.1:3260', 'silent');
     world.systemd.set('store.service', runs);
     const spec = specOf('all', { parts: [portal(1), store] });
     const recorder = await record(conditionOf(spec, polling, world), world);
-    expect(recorder.told).toEqual([]);
+    expect(recorder.reported).toEqual([]);
     await world.clock.advance(5000);
     expect(recorder.last.reason).toBe('1 of 2 met: 10.9.0.1:3260: no answer');
     recorder.abort.abort();
   });
 
-  it('looks at all parts at the same time, and at none any longer once enough are met', async () => {
+  it('checks all parts in parallel, and aborts the rest once enough are met', async () => {
     const world = createWorld();
     world.network.set('10.9.0.1:3260', 'silent');
     world.network.set('10.9.0.2:3260', 'silent');
@@ -40,7 +40,7 @@ describe('a combination', () => {
     expect(world.clock.now() - began).toBe(5000);
   });
 
-  it('is as fresh as the shortest of its parts asks, and lives on events when they all do', () => {
+  it('takes the shortest age limit of its parts, and has none if all follow events', () => {
     const world = createWorld();
     const config = specOf('corosync-config', { 'corosync-config': 'valid' });
     const freshFor = (parts: Parameters<typeof specOf<'all'>>[1]['parts']) =>
@@ -53,7 +53,7 @@ describe('a combination', () => {
   it.each([
     ['all', 0],
     ['any', 12_000],
-  ] as const)('tells how old the looks are that it rests on (%s)', async (kind, expected) => {
+  ] as const)('reports the time of the oldest check that it relies on (%s)', async (kind, expected) => {
     const world = createWorld();
     world.network.set('10.9.0.1:3260', 'open');
     world.network.set('10.9.0.2:3260', 'open');
@@ -71,7 +71,7 @@ describe('a combination', () => {
     abort.abort();
   });
 
-  it('names itself by its parts, and not without end', () => {
+  it('describes itself by its first few parts', () => {
     const portals = [1, 2, 3, 4, 5, 6].map(portal);
     expect(describeSpec(specOf('all', { parts: [store, specOf('not', { parts: [flag] })] }))).toBe(
       'all (unit store.service, not (path /run/flag))',

@@ -103,7 +103,7 @@ describe('corosync-config', () => {
       (world: World) => world.links.set('eth1', { up: true, carrier: true, addresses: ['10.77.0.11'] }),
     ],
     ['the file changes', (world: World) => world.files.put('/etc/corosync/corosync.conf', { text: 'totem {}' })],
-  ])('is looked at again at once when %s', async (_event, happens) => {
+  ])('is checked again at once when %s', async (_event, happens) => {
     const { world, recorder } = await waiting();
     expect(recorder.last.status).toBe('unmet');
     happens(world);
@@ -112,7 +112,7 @@ describe('corosync-config', () => {
     recorder.abort.abort();
   });
 
-  it('is looked at by the clock too, since nothing tells when a name begins to resolve', async () => {
+  it('is also polled, because no event reports that a name begins to resolve', async () => {
     const { world, recorder } = await waiting();
     await world.clock.advance(10_000);
     expect(recorder.last.status).toBe('met');

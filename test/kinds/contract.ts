@@ -8,11 +8,11 @@ export interface ContractCases {
   readonly spec: ConditionSpec;
   readonly met: (world: World) => void;
   readonly unmet: (world: World) => void;
-  /** Left out by kinds for which there is always hope. */
+  /** Left out by kinds that are never broken. */
   readonly broken?: (world: World) => void;
-  /** It cannot be looked at; left out by kinds whose every look has an answer. */
+  /** It cannot be checked; left out by kinds whose every check has an answer. */
   readonly unknown?: (world: World) => void;
-  /** A look that does not end by itself; left out by kinds that only ask what answers at once. */
+  /** A check that does not end by itself; left out by kinds that only ask what answers at once. */
   readonly hangs?: (world: World) => void;
 }
 
@@ -24,7 +24,7 @@ export function testContract(cases: ContractCases): void {
     for (const status of ['met', 'unmet', 'broken', 'unknown'] as const) {
       const arrange = cases[status];
       if (!arrange) continue;
-      it(`tells at once that it is ${status}, by watching and by looking, with one line of reason`, async () => {
+      it(`reports ${status} at once with a one-line reason, both in a watch and in a single check`, async () => {
         const world = createWorld();
         arrange(world);
         const recorder = await record(make(world), world);
@@ -37,7 +37,7 @@ export function testContract(cases: ContractCases): void {
       });
     }
 
-    it('tells when it is met later, and when it is lost again', async () => {
+    it('reports when it is met later, and when it is lost again', async () => {
       const world = createWorld();
       cases.unmet(world);
       const recorder = await record(make(world), world);
@@ -45,7 +45,7 @@ export function testContract(cases: ContractCases): void {
       await world.clock.advance(polling.every);
       expect(recorder.last.status).toBe('met');
       cases.unmet(world);
-      // Once met, a kind may look more seldom: `freshFor` says how long it trusts what it saw.
+      // Once met, a kind may check less often: `freshFor` says how long it trusts what it saw.
       await world.clock.advance(make(world).freshFor ?? polling.every);
       expect(recorder.last.status).toBe('unmet');
       recorder.abort.abort();
@@ -53,11 +53,11 @@ export function testContract(cases: ContractCases): void {
 
     const { unknown } = cases;
     if (unknown) {
-      it('never calls it broken because it cannot be looked at, and recovers', async () => {
+      it('is never broken merely because it cannot be checked, and recovers', async () => {
         const world = createWorld();
         unknown(world);
         const recorder = await record(make(world), world);
-        expect(recorder.told.map(({ status }) => status)).not.toContain('broken');
+        expect(recorder.reported.map(({ status }) => status)).not.toContain('broken');
         cases.met(world);
         await world.clock.advance(polling.every);
         expect(recorder.last.status).toBe('met');
@@ -72,16 +72,16 @@ export function testContract(cases: ContractCases): void {
         const world = createWorld();
         arrange(world);
         const recorder = await record(make(world), world);
-        const before = recorder.told.length;
+        const before = recorder.reported.length;
         recorder.abort.abort();
         cases.met(world);
         await world.clock.advance(0);
         expect(leftovers(world)).toEqual(nothing);
         await world.clock.advance(100_000);
-        expect(recorder.told).toHaveLength(before);
+        expect(recorder.reported).toHaveLength(before);
       });
 
-      it(`ends a look at once on abort, with the reason of the abort (${state})`, async () => {
+      it(`ends a check at once on abort, with the reason of the abort (${state})`, async () => {
         const world = createWorld();
         arrange(world);
         const abort = new AbortController();
@@ -93,7 +93,7 @@ export function testContract(cases: ContractCases): void {
       });
     }
 
-    it('says whether it is polled in agreement with how long an observation stays fresh', () => {
+    it('limits the age of its results exactly if it is polled', () => {
       expect(make(createWorld()).freshFor !== undefined).toBe(isPolled(spec, kinds));
     });
   });

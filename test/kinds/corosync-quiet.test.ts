@@ -6,7 +6,7 @@ import { askNode } from '../outlook/support/running-node.ts';
 const text =
   'totem {\nkeyfile: /key\n}\nlogging {\nlogfile: /var/log/a/b\n}\nnodelist {\nnode {\nname: n1\nring0_addr: 127.0.0.1\n}\n}';
 
-it('covers the logs in a mount namespace of its own', async () => {
+it('hides the logs from corosync in a private mount namespace', async () => {
   const { stdout } = await askNode({}, ({ ports, signal }) => {
     const run: Commands['run'] = async (argv, options) => ({
       ...(await ports.commands.run(argv, options)),

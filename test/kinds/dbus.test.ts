@@ -22,7 +22,7 @@ testContract({
 describe('dbus: explanations', () => testExplanations(names));
 
 describe('dbus', () => {
-  it('lives on signals: no timer is left once the bus has answered', async () => {
+  it('keeps no timer once the bus has answered', async () => {
     const world = createWorld();
     const recorder = await record(conditionOf(spec, polling, world), world);
     expect([recorder.last.status, world.clock.pending()]).toEqual(['unmet', 0]);

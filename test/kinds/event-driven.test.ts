@@ -8,7 +8,7 @@ it('repeats a check without a new event until its result is known', async () => 
   const reported: string[] = [];
   const onEvent = checker<string>(
     {
-      look: () => Promise.resolve(results.shift()),
+      check: () => Promise.resolve(results.shift()),
       report: result => void reported.push(result),
       needsRetry: result => result === 'unknown',
     },

@@ -54,7 +54,7 @@ describe('http', () => {
     expect(result.error?.issues.map(issue => issue.message)).toEqual([expect.stringContaining(message)]);
   });
 
-  it('tells no secret of the URL, neither in its name nor when it is refused', () => {
+  it('shows no secret of the URL in its description or in an error', () => {
     const secret = 'https://check:s3cret@nas.example.com/health?token=s3cret#s3cret';
     expect(describeSpec(specOf('http', { ...none, http: secret }))).toBe('http https://nas.example.com/health?…');
     for (const broken of [secret.replace('https', 'gopher'), secret.replace('https://', ''), `${secret} `]) {

@@ -75,7 +75,7 @@ describe('a service that runs on demand', () => {
   test.each([
     ['while it starts', 500],
     ['while it runs', 2000],
-  ])('stays unmet after a stop %s, also in the next attempt', async (_, time) => {
+  ])('stays unmet after a stop %s, also in the next run', async (_, time) => {
     const node = await bootWith();
     node.systemctl(time, 'stop', service);
     expect((await node.run('up')).code).toBe(124);

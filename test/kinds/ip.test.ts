@@ -11,7 +11,7 @@ function setUp() {
   return { asked, ask, source: {} };
 }
 
-it('asks once for all who ask in the same tick, and anew for who comes later', async () => {
+it('shares one request among simultaneous callers, and makes a new one later', async () => {
   const { asked, ask, source } = setUp();
   const { signal } = new AbortController();
   const together = Promise.all([ask(source, signal), ask(source, signal)]);
@@ -23,7 +23,7 @@ it('asks once for all who ask in the same tick, and anew for who comes later', a
   expect([await together, await later]).toEqual([['old', 'old'], 'new']);
 });
 
-it('asks each source for itself', () => {
+it('makes a separate request for each source', () => {
   const { asked, ask } = setUp();
   const { signal } = new AbortController();
   void ask({}, signal);
@@ -31,7 +31,7 @@ it('asks each source for itself', () => {
   expect(asked).toHaveLength(2);
 });
 
-it('gives up the question when nobody waits for its answer any more', async () => {
+it('aborts the request when all its callers have aborted', async () => {
   const { asked, ask, source } = setUp();
   const [first, second] = [new AbortController(), new AbortController()];
   const [firstAnswer, secondAnswer] = [ask(source, first.signal), ask(source, second.signal)];
@@ -43,7 +43,7 @@ it('gives up the question when nobody waits for its answer any more', async () =
   expect(asked[0]?.signal.aborted).toBe(true);
 });
 
-it('asks nothing for who has given up before', async () => {
+it('makes no request for a caller that has already aborted', async () => {
   const { asked, ask, source } = setUp();
   await expect(ask(source, AbortSignal.abort(new Error('stopped')))).rejects.toThrow('stopped');
   expect(asked).toEqual([]);

@@ -45,7 +45,7 @@ it.each<[string, string, VirtualSession[], string]>([
   expect(world.commands.calls).toEqual([]);
 });
 
-describe('its action', () => {
+describe('the login and scan while muster waits', () => {
   const scanOf = (id: number) => `iscsiadm --mode session --sid ${id} --rescan`;
   const namedLogin = `iscsiadm --mode node --targetname ${sanTarget} --login`;
 

@@ -88,7 +88,7 @@ describe('link and address', () => {
     recorder.abort.abort();
   });
 
-  it('are at rest, without a timer, once the monitor listens for certain', async () => {
+  it('keep no timer once the monitor is sure to listen', async () => {
     const world = createWorld();
     world.links.set('eth1', up);
     const recorder = await record(conditionOf(eth1, polling, world), world);
@@ -99,7 +99,7 @@ describe('link and address', () => {
     recorder.abort.abort();
   });
 
-  it('read again what could not be read: nothing tells when it can', async () => {
+  it('retry a failed read without waiting for an event', async () => {
     const world = createWorld();
     world.links.set('eth1', up);
     world.commands.answer(show, { spawnError: 'EAGAIN' });
@@ -114,7 +114,7 @@ describe('link and address', () => {
     recorder.abort.abort();
   });
 
-  it('start a monitor that died again, and read what changed meanwhile', async () => {
+  it('restart a monitor that has died, and read what changed meanwhile', async () => {
     const world = createWorld();
     world.links.set('eth1', down);
     const recorder = await record(conditionOf(eth1, polling, world), world);

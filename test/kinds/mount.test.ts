@@ -32,7 +32,7 @@ testContract({
 describe('mount: explanations', () => testExplanations([...mount, ...mountOfCluster, ...mountedHow]));
 
 describe('mount', () => {
-  it('reads the table of its own processes where that of systemd is closed, and names with spaces', async () => {
+  it('falls back to its own mount table if that of systemd is unreadable, and decodes spaces', async () => {
     const world = createWorld();
     world.systemd.set('mnt-a\\x20b.mount', { activeState: 'active', subState: 'mounted' });
     world.files.fail('/proc/1/mountinfo', 'EACCES: permission denied');
@@ -43,7 +43,7 @@ describe('mount', () => {
     );
   });
 
-  it('names its unit so that a shell takes nothing of it away', async () => {
+  it('quotes the name of its unit for a shell', async () => {
     const world = createWorld();
     world.systemd.set('srv-my\\x2ddata.mount', { activeState: 'inactive' });
     const condition = conditionOf(specOf('mount', { mount: '/srv/my-data' }), polling, world);
@@ -51,7 +51,7 @@ describe('mount', () => {
     expect(hint).toContain(String.raw`systemctl start 'srv-my\x2ddata.mount'`);
   });
 
-  it('sees a remount, of which the state of its unit does not tell', async () => {
+  it('notices a remount, which does not change the state of its unit', async () => {
     const world = createWorld();
     mountedAs('xfs', 'rw', 'rw')(world);
     const spec = specOf('mount', { mount: '/srv/data', writable: true });

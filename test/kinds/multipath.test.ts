@@ -56,7 +56,7 @@ it.each([
   expect(await statusIn(world)).toBe(expected);
 });
 
-it('a watch sees the last path go and the first one return, although no event tells', async () => {
+it('notices without an event that the last path fails and the first one returns', async () => {
   const world = worldWith('dm-0');
   setPaths(world, ['running', 'running']);
   const recorder = await record(conditionIn(world), world);

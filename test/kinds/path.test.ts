@@ -48,7 +48,7 @@ describe('path', () => {
     expect(recorder.last).toEqual({ status: 'met', reason: '/dev/mapper/data exists (block)' });
   });
 
-  it('looks again after an error, which may pass without an event', async () => {
+  it('checks again after an error, which may pass without an event', async () => {
     const world = createWorld();
     world.files.fail(path, 'input/output error');
     const recorder = await record(conditionOf(spec, polling, world), world);
@@ -60,7 +60,7 @@ describe('path', () => {
     recorder.abort.abort();
   });
 
-  it('looks no more often for it, however long the error lasts and however often it changes', async () => {
+  it('does not pile up retries during a lasting error', async () => {
     const world = createWorld();
     let looks = 0;
     const type = () => {
@@ -76,7 +76,7 @@ describe('path', () => {
     recorder.abort.abort();
   });
 
-  it('looks once at what hangs, however often it changes, and tells when it answers at last', async () => {
+  it('runs only one check on a hanging path, and reports when it answers', async () => {
     const world = createWorld();
     world.files.remove(path);
     const looks: PromiseWithResolvers<'block'>[] = [];
@@ -93,7 +93,7 @@ describe('path', () => {
     }
     const again = condition.look(recorder.abort.signal);
     expect((await world.clock.run(again)).reason).toBe('/dev/mapper/data did not answer within 5s');
-    expect([looks.length, recorder.told.length]).toEqual([1, 1]);
+    expect([looks.length, recorder.reported.length]).toEqual([1, 1]);
     looks[0]?.resolve('block');
     await world.clock.advance(0);
     looks[1]?.resolve('block');

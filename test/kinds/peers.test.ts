@@ -86,7 +86,7 @@ describe('peers', () => {
     expect((await lookNow(world)).status).toBe('met');
   });
 
-  it('is looked at again at once when corosync.conf changes', async () => {
+  it('is checked again at once when corosync.conf changes', async () => {
     const world = createWorld();
     onN1(world, three);
     world.network.set('10.77.0.12:2224', 'refused');

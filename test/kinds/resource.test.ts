@@ -24,7 +24,7 @@ testContract({
 
 describe('resource: explanations', () => testExplanations(resources));
 
-describe.each(pacemakers)('resource, as %s tells it', version => {
+describe.each(pacemakers)('resource, with the output of %s', version => {
   it.each([
     ['solo', false, 'met'],
     ['grp', false, 'unmet'],
@@ -44,7 +44,7 @@ describe.each(pacemakers)('resource, as %s tells it', version => {
   });
 });
 
-describe.each(pacemakers)('resource, as %s tells it of a bundle of containers and of what is on its way', version => {
+describe.each(pacemakers)('resource, with the output of %s for bundles and pending operations', version => {
   it.each([
     ['edge', false, 'met', 'edge is active here (n1)'],
     ['db', false, 'unmet', 'db is starting'],

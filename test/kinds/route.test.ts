@@ -29,7 +29,7 @@ testContract({
 describe('route: explanations', () => testExplanations(routes));
 
 describe('route', () => {
-  it('shares the monitor of links and addresses, and wakes them not for what concerns routes alone', async () => {
+  it('shares the monitor with links and addresses, which ignore changes of routes', async () => {
     const world = createWorld();
     world.links.set('eth1', { up: true, carrier: true });
     const link = await record(conditionOf(specOf('link', { link: 'eth1' }), polling, world), world);
@@ -47,7 +47,7 @@ describe('route', () => {
     expect(leftovers(world)).toEqual(nothing);
   });
 
-  it('is looked at again for what happens to links, since their routes come and go without a line', async () => {
+  it('is checked again when a link changes, because its routes change without an event', async () => {
     const world = createWorld();
     world.links.setRoutes(4, [gateway]);
     const recorder = await record(conditionOf(spec, polling, world), world);

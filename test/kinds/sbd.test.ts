@@ -28,7 +28,7 @@ it.each<[string, string, readonly string[], string]>([
   expect(`${seen?.status}: ${seen?.reason}`).toBe(expected);
 });
 
-it('opens a link that somebody has made, which has no device unit', async () => {
+it('accepts a hand-made symlink, which has no device unit', async () => {
   const machine = node({
     file: 'version: 1\nprerequisites: { disks: { sbd: disks } }',
     units: [{ name: 'sbd.service', unitFileState: 'enabled' }],

@@ -34,15 +34,15 @@ async function watch(world: World, settings = spec): Promise<Awaited<ReturnType<
 }
 
 describe('unit', () => {
-  it('asks for no details while the state alone tells', async () => {
+  it('fetches no details if the state is enough', async () => {
     const world = createWorld();
     world.systemd.set(unit, { activeState: 'activating', subState: 'start' });
-    const { told, abort } = await watch(world);
+    const { reported, abort } = await watch(world);
     world.systemd.set(unit, { activeState: 'active', subState: 'running' });
     await world.clock.advance(0);
     world.systemd.set(unit, { activeState: 'deactivating', subState: 'stop' });
     abort.abort();
-    expect(told.map(({ status }) => status)).toEqual(['unmet', 'met', 'unmet']);
+    expect(reported.map(({ status }) => status)).toEqual(['unmet', 'met', 'unmet']);
     expect(world.systemd.calls).toEqual([]);
   });
 
@@ -51,12 +51,12 @@ describe('unit', () => {
     async activeState => {
       const world = createWorld();
       world.systemd.set(unit, { activeState: 'activating', subState: 'start' });
-      const { told, abort } = await watch(world);
+      const { reported, abort } = await watch(world);
       world.systemd.set(unit, { activeState, subState: activeState, service: failing });
       world.systemd.setSilently(unit, { activeState: 'activating', subState: 'auto-restart', service: failing });
       await world.clock.advance(0);
       abort.abort();
-      expect(told.map(({ status, reason }) => [status, reason])).toEqual([
+      expect(reported.map(({ status, reason }) => [status, reason])).toEqual([
         ['unmet', 'store.service is starting'],
         ['unmet', 'store.service exited with an error (status 1), and systemd starts it again'],
       ]);
@@ -66,26 +66,26 @@ describe('unit', () => {
   it('does not take a unit that is about to restart for stopped', async () => {
     const world = createWorld();
     world.systemd.set(unit, { activeState: 'active', subState: 'running' });
-    const { told, abort } = await watch(world, specOf('unit', { unit, state: 'inactive' }));
+    const { reported, abort } = await watch(world, specOf('unit', { unit, state: 'inactive' }));
     world.systemd.set(unit, { activeState: 'failed', subState: 'failed', service: failing });
     world.systemd.setSilently(unit, { activeState: 'activating', subState: 'auto-restart', service: failing });
     await world.clock.advance(0);
     abort.abort();
-    expect(told.map(({ status }) => status)).toEqual(['unmet', 'unmet']);
+    expect(reported.map(({ status }) => status)).toEqual(['unmet', 'unmet']);
   });
 
   it('drops the answer about a state that is no longer the latest', async () => {
     const world = createWorld();
     world.systemd.set(unit, { activeState: 'active', subState: 'running' });
-    const { told, abort } = await watch(world);
+    const { reported, abort } = await watch(world);
     world.systemd.set(unit, { activeState: 'failed', subState: 'failed', service: failing });
     world.systemd.set(unit, { activeState: 'active', subState: 'running' });
     await world.clock.advance(0);
     abort.abort();
-    expect(told.map(({ status }) => status)).toEqual(['met', 'met']);
+    expect(reported.map(({ status }) => status)).toEqual(['met', 'met']);
   });
 
-  it('takes up a masked unit again when systemd tells that it was unmasked', async () => {
+  it('checks a masked unit again once it is unmasked', async () => {
     const world = createWorld();
     world.systemd.set(unit, { loadState: 'masked' });
     const recorder = await watch(world);
@@ -167,18 +167,21 @@ describe('unit', () => {
       'store.service is masked',
       'find out who masked it and why; to unmask it: systemctl unmask store.service',
     ],
-  ] as const)('one that muster starts, %s before that', async (_, is, ...[status, reason, hint]) => {
-    const world = createWorld();
-    world.systemd.set(unit, is);
-    const started = specOf('unit', { unit, state: 'active', start: true });
-    const { signal } = new AbortController();
-    expect(await conditionOf(started, polling, world).look(signal)).toEqual({ status, reason, hint });
-  });
+  ] as const)(
+    'judges a unit with start: true that is %s before its start',
+    async (_, is, ...[status, reason, hint]) => {
+      const world = createWorld();
+      world.systemd.set(unit, is);
+      const started = specOf('unit', { unit, state: 'active', start: true });
+      const { signal } = new AbortController();
+      expect(await conditionOf(started, polling, world).look(signal)).toEqual({ status, reason, hint });
+    },
+  );
 
   it.each([
     ['chronyd.service', 'chrony.service'],
     ['open-iscsi.service', 'iscsi.service'],
-  ])('of %s, which is not there, it says where it has another name', async (name, elsewhere) => {
+  ])('suggests the name that other distributions use for a missing %s', async (name, elsewhere) => {
     const { signal } = new AbortController();
     const world = createWorld();
     world.systemd.set(name, { loadState: 'not-found' });
@@ -187,17 +190,17 @@ describe('unit', () => {
     expect(seen.hint).toContain(`some distributions call it ${elsewhere}; install its package`);
   });
 
-  it('one that muster started and that failed is broken', async () => {
+  it('is broken if the unit fails after muster has started it', async () => {
     const world = createWorld();
     world.systemd.set(unit, {
       activeState: 'failed',
       subState: 'failed',
       service: plainService({ result: 'exit-code' }),
     });
-    const { told, abort } = await watch(world, specOf('unit', { unit, state: 'active', start: true }));
+    const { reported, abort } = await watch(world, specOf('unit', { unit, state: 'active', start: true }));
     await world.clock.advance(0);
     abort.abort();
-    expect(told.at(-1)).toMatchObject({ status: 'broken' });
+    expect(reported.at(-1)).toMatchObject({ status: 'broken' });
   });
 
   it.each([

@@ -75,7 +75,7 @@ it('counts time-outs anew after a change', async () => {
   expect([await runs(undefined), await runs(undefined)]).toEqual([true, true]);
 });
 
-it('keeps nothing of a crash', async () => {
+it('caches nothing if the program crashes', async () => {
   const asking = cachedDaily<string>(question, { ports: node.ports, isThorough: false }, () =>
     Promise.reject(new Error('bug')),
   );
@@ -83,7 +83,7 @@ it('keeps nothing of a crash', async () => {
   expect(node.written.size).toBe(0);
 });
 
-it('stores for root alone, and no value', async () => {
+it('writes the cache for root only, and without the input values', async () => {
   await runs('good', { values: 'secret' });
   expect([...node.written]).toEqual([
     [expect.stringMatching(/^\/run\/muster\/answer-/), { text: expect.not.stringContaining('secret'), mode: 0o600 }],

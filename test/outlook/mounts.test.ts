@@ -130,7 +130,7 @@ it.each<Row>([
     'mount-not-at-boot',
     fromFile(generated, 'systemd-fstab-generator', { lastBoot: 'met', ...withLine('', { type: 'zfs' }) }),
   ],
-])('the outlook of %s: %s', async (_, answer, setup) => {
+])('the forecast for %s: %s', async (_, answer, setup) => {
   const outlook = await askNode({ ...usual, ...setup }, node => mountOutlook({ mount: '/data', writable: true }, node));
   expect(outlook.is === 'lost' ? outlook.code : outlook.is).toBe(answer);
 });

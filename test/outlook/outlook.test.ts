@@ -46,7 +46,7 @@ it.each([
   expect(JSON.stringify(outlooks).includes('may have had help')).toBe(result === 'late');
 });
 
-it('a loss stays one whatever is met now', () => {
+it('a predicted loss does not depend on the current state', () => {
   expect([loss, doubt].map(outlook => unlessLost(outlook, 'harmless'))).toEqual([
     loss,
     { ...doubt, ifUnmetNow: 'harmless' },

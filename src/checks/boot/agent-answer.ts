@@ -1,6 +1,6 @@
 /**
- * Judges the answer of an agent. The exit status decides whether something is wrong. The words only tell root where to
- * look, because the sandbox and a passive node hide much from a sound agent.
+ * Judges the answer of an agent. The exit status decides whether something is wrong. Its message only tells root where
+ * to look, because the sandbox and a passive node hide much from a sound agent.
  */
 import type { Resource } from '../../cluster/cib.ts';
 import { canonicalAddress } from '../../lib/ip-address.ts';

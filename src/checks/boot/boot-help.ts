@@ -1,4 +1,7 @@
-/** Reads from the report of a boot where a person may have helped it. muster cannot see every repair, but only the time for one. */
+/**
+ * Reads from the report of a boot whether a person may have helped it. muster cannot see a manual repair, so it
+ * suspects one in each wait that was long enough.
+ */
 import { corosync } from '../../cluster/units.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { bootOf, earlierOf } from '../../report/boot-so-far.ts';
@@ -26,7 +29,9 @@ export function mayHaveHadHelp(entry: ReportedPrerequisite, run: Report): boolea
   return wasHalted(run) || waitedInBoot(entry, run) + unrecorded > longestUnattendedWait;
 }
 
-/** A boot with a broken network waits for its servers before corosync starts, and so sees its peers after the repair. */
+/**
+ * A boot with a broken network waits for its servers before corosync starts, and so sees its peers after the repair.
+ */
 export function describeServerWait(run: Report): string | undefined {
   const late = run.prerequisites.filter(mayNeedServer).find(row => row.state === 'met' && mayHaveHadHelp(row, run));
   return late && describeDelay(late);
@@ -51,7 +56,7 @@ export function nothingProved(reason: string): BootProof['unproved'] {
   return { network: reason, mounts: reason };
 }
 
-/** Says why the boot that this run has ended proves nothing about an area. */
+/** Says why the boot of this run proves nothing about an area. */
 export function unprovedAreas(run: Report): BootProof['unproved'] {
   if (wasHalted(run) || run.events.some(isIntervention)) return nothingProved('needed help');
   return { network: describeWait('network', run) ?? describeQuorumWait(run), mounts: describeWait('mounts', run) };

@@ -9,6 +9,7 @@ import type { Milliseconds } from '../../lib/duration.ts';
 import { millisecondsOf } from '../../lib/iso-time.ts';
 import { lastChangeOf } from '../../outlook/changes.ts';
 import { unitFolder, type RunningNode } from '../../outlook/outlook.ts';
+import type { Files } from '../../ports.ts';
 import type { Report, ReportedPrerequisite } from '../../report/report.ts';
 import { wholeBoot } from '../../report/whole-boot.ts';
 import { isUp } from '../../systemd/systemd.ts';
@@ -97,4 +98,9 @@ async function readResultAtLastBoot(
 
   const lacksNetworkProof = isOfArea(entry, 'network') && boot?.unproved.network !== undefined;
   return lacksNetworkProof || mayHaveHadHelp(entry, run) ? 'late' : 'met';
+}
+
+/** Makes monitoring repeat a check when one of the paths changes. Its cache tracks every path that a check reads. */
+export async function trackAsCacheInputs(paths: readonly string[], files: Pick<Files, 'entry'>): Promise<void> {
+  await Promise.all(paths.map(path => files.entry(path)));
 }

@@ -13,7 +13,7 @@ import { valuesOf } from '../../systemd/unit-text.ts';
 import { collect } from '../node-facts.ts';
 import { cannotKnow, failed, notApplicable, passed, type Outcome } from '../outcome.ts';
 import { alarm } from '../result.ts';
-import type { BootNode } from './boot-node.ts';
+import { trackAsCacheInputs, type BootNode } from './boot-node.ts';
 import {
   environmentFilesOf,
   isExecutable,
@@ -91,8 +91,7 @@ const loadingFault = /\S+ => not found|version \S+ not found|undefined symbol: \
 
 async function judgeLoading(result: CommandResult, { files }: BootNode): Promise<Outcome> {
   const libraries = result.stdout.match(/(?<==> )\/\S+/g) ?? [];
-  // This makes the folders of the libraries inputs of the check.
-  await Promise.all([...new Set(libraries.map(dirname))].map(folder => files.entry(folder)));
+  await trackAsCacheInputs([...new Set(libraries.map(dirname))], files);
   const fault = loadingFault.exec(result.stdout + result.stderr)?.[0].replace(' =>', '');
   if (fault !== undefined)
     return failed(alarm('would-not-start', `a daemon of the cluster would not load: ${fault}`, reinstall));
@@ -126,7 +125,7 @@ async function findSubdaemonPaths({ files }: BootNode): Promise<string[]> {
   return [];
 }
 
-/** pacemaker takes its folders back at each start, but not the files in them. */
+/** pacemaker corrects the owner of its folders at each start, but not that of the files in them. */
 export async function checkCibAccess(node: BootNode): Promise<Outcome> {
   const entry = node.services.includes(pacemaker) ? await node.files.entry(cibPath) : undefined;
   if (entry === undefined) return notApplicable;
@@ -136,8 +135,9 @@ export async function checkCibAccess(node: BootNode): Promise<Outcome> {
 
   const [user, group] = (await outputOf(['stat', '--format=%U %G', cibPath], node)).trim().split(' ');
   if (group === undefined) return cannotKnow(`stat does not report the owner of ${cibPath}`);
-  if ((user === 'hacluster' && (entry.mode & 0o600) !== 0) || (group === 'haclient' && (entry.mode & 0o060) !== 0))
-    return passed;
+  const hasUserAccess = user === 'hacluster' && (entry.mode & 0o600) !== 0;
+  const hasGroupAccess = group === 'haclient' && (entry.mode & 0o060) !== 0;
+  if (hasUserAccess || hasGroupAccess) return passed;
   const message = `pacemaker would not start, because hacluster may not write its ${basename(cibPath)}`;
   return failed(
     alarm(

@@ -36,16 +36,16 @@ async function checkLine(line: Mount, waiting: readonly Prerequisite[], node: Bo
   if (fault === undefined)
     return (await fitsMountPoint(line, node)) ? passed : cannotKnow(`${mounts}, but only one of them is a folder`);
   // A node whose cluster is down may be an image without its storage.
-  if (!node.isClusterUp) return cannotKnow(`${mounts}, ${fault.words}`);
+  if (!node.isClusterUp) return cannotKnow(`${mounts}, ${fault.problem}`);
 
   if (stopsBoot) {
-    const message = `the boot would end in emergency mode, because ${mounts}, ${fault.words}`;
+    const message = `the boot would end in emergency mode, because ${mounts}, ${fault.problem}`;
     return failed(alarm('mount-not-at-boot', message, fault.remedy));
   }
   const name = vitalPrerequisites(node.config).find(entry => waiting.includes(entry))?.name;
-  if (name === undefined) return cannotKnow(`${mounts}, ${fault.words}`);
+  if (name === undefined) return cannotKnow(`${mounts}, ${fault.problem}`);
   return failed(
-    alarm('mount-not-at-boot', `${name}: ${mounts}, ${fault.words}`, fault.remedy, waitsForPrerequisite(name)),
+    alarm('mount-not-at-boot', `${name}: ${mounts}, ${fault.problem}`, fault.remedy, waitsForPrerequisite(name)),
   );
 }
 
@@ -60,7 +60,9 @@ async function isOptionIgnored(line: Mount, node: BootNode): Promise<boolean> {
   return /^Options=.*x-systemd\.(wanted|required)-by=/m.test((await node.files.read(fragmentPath)) ?? '');
 }
 
-/** The kernel mounts a folder only on a folder. systemd creates a missing mount point, or a missing source as a folder. */
+/**
+ * The kernel mounts a folder only on a folder. systemd creates a missing mount point, or a missing source as a folder.
+ */
 async function fitsMountPoint(line: Mount, { files }: BootNode): Promise<boolean> {
   if (!isBind(line) && line.type !== 'tmpfs') return true;
   const target = await files.type(line.path);
@@ -75,7 +77,7 @@ export function isVital(line: Mount): boolean {
   return !line.options.some(option => /^(nofail|_netdev|x-initrd\.mount)$/.test(option) || otherTarget.test(option));
 }
 
-type Fault = Readonly<Record<'words' | 'remedy', string>>;
+type Fault = Readonly<Record<'problem' | 'remedy', string>>;
 
 const correctLineRemedy = 'correct or remove that line, or add nofail to it';
 
@@ -90,32 +92,34 @@ async function findDeviceFault(line: Mount, node: BootNode): Promise<Fault | und
   const resource = await providerOf(device, node);
   if (resource)
     return {
-      words: `which only the resource ${resource.id} provides`,
+      problem: `which only the resource ${resource.id} provides`,
       remedy: 'remove that line, and let the cluster mount it',
     };
-  if (!exists) return { words: 'which does not exist', remedy: correctLineRemedy };
-  if (await isOnIscsi(device, node)) return { words: 'which needs iSCSI', remedy: 'add _netdev to that line' };
+  if (!exists) return { problem: 'which does not exist', remedy: correctLineRemedy };
+  if (await isOnIscsi(device, node)) return { problem: 'which needs iSCSI', remedy: 'add _netdev to that line' };
   const forecast = await deviceOutlook(device, node);
-  return forecast.is === 'lost' ? { words: `but ${forecast.reason}`, remedy: forecast.remedy } : undefined;
+  return forecast.is === 'lost' ? { problem: `but ${forecast.reason}`, remedy: forecast.remedy } : undefined;
 }
 
 export const isBind = ({ options }: Mount): boolean => options.includes('bind') || options.includes('rbind');
 
-/** Mounts a tmpfs where no other process sees it, because only the kernel knows its options. muster touches no storage. */
+/**
+ * Mounts a tmpfs where no other process sees it, because only the kernel knows its options. muster touches no storage.
+ */
 async function findOptionFault(line: Mount, node: BootNode): Promise<Fault | undefined> {
   const { source, type, options } = line;
   // systemd creates the missing source of a bind mount.
   if (isBind(line) || deviceOf(source) !== undefined) return undefined;
-  if (type === 'none') return { words: 'with neither a type nor the option bind', remedy: correctLineRemedy };
+  if (type === 'none') return { problem: 'with neither a type nor the option bind', remedy: correctLineRemedy };
   if (/^(ext[234]|xfs|btrfs|vfat|iso9660|udf|squashfs)$/.test(type))
-    return (await node.files.type(source)) ? undefined : { words: 'which does not exist', remedy: correctLineRemedy };
+    return (await node.files.type(source)) ? undefined : { problem: 'which does not exist', remedy: correctLineRemedy };
   if (type !== 'tmpfs') return undefined;
 
   const script = 'mkdir /run/trial; mount -n -t tmpfs -o "$1" tmpfs /run/trial';
   const { exitCode } = await askOwner(withEmptyRun(script, options.join()), node);
   return exitCode === 0
     ? undefined
-    : { words: `and the kernel refuses the options ${options.join()}`, remedy: correctLineRemedy };
+    : { problem: `and the kernel refuses the options ${options.join()}`, remedy: correctLineRemedy };
 }
 
 /**

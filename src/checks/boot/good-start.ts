@@ -1,5 +1,5 @@
 /**
- * Notes the state of the inputs that a start has proved, and names those that have changed since. The time of a file
+ * Records the state of the inputs that a start has proved, and names those that have changed since. The time of a file
  * shows whether its reader has started with it, so muster does nothing before a start, and this also works on a node
  * that muster has never started.
  */
@@ -21,7 +21,7 @@ import { isUp } from '../../systemd/systemd.ts';
 import { collect, look, type NodeFacts } from '../node-facts.ts';
 import { cannotKnow, combine, passed, type Outcome } from '../outcome.ts';
 import { describeServerWait, nothingProved, unprovedAreas } from './boot-help.ts';
-import type { BootNode } from './boot-node.ts';
+import { trackAsCacheInputs, type BootNode } from './boot-node.ts';
 import { areaOf, inputsOf, type Input } from './inputs.ts';
 import { hasPeers, hasSeenNoPeer, runningRing } from './running-corosync.ts';
 import { goodStartPath, readNote, type BootProof, type Note } from './start-note.ts';
@@ -31,7 +31,7 @@ import { listUnitFiles } from './unit-changes.ts';
 type Node = NodeFacts & Pick<BootNode, 'ports' | 'signal'>;
 
 /**
- * `run` has started the cluster. Does nothing while the cluster is down. Never rejects, because a missing note only
+ * `run` has started the cluster. Does nothing while the cluster is down. Never rejects, because a missing record only
  * makes a verdict `unknown`.
  */
 export function noteGoodStart(config: Config, ports: Ports, run?: Report): Promise<void> {
@@ -80,7 +80,7 @@ async function hasSystemdMountedAll(node: Node): Promise<boolean> {
 
 const withoutGoodStart: BootProof = { unproved: nothingProved('did not end with a good start by muster') };
 
-/** A boot from before the first note counts as proof, because muster knows nothing against it. */
+/** A boot from before the first record counts as proof, because muster knows nothing against it. */
 async function readStoredProof(node: Node): Promise<BootProof> {
   const record = await readNote(node);
   if (record && record.bootId !== (await readBootId(node))) return withoutGoodStart;
@@ -120,7 +120,7 @@ async function collectProvedStates(boot: BootProof, node: Node): Promise<Note['s
 /** Packages bring files into these places, and sites seldom change them. */
 const stockFiles = /^\/etc\/(network\/if-|NetworkManager\/(dispatcher|NetworkManager)|systemd\/networkd|default\/)/;
 
-/** True for a file that needs no proof by this boot, although no earlier note has its state in today's form. */
+/** True for a file that needs no proof by this boot, although no earlier record has its state in today's form. */
 async function isBaseline(input: Input, earlier: Note | undefined, node: Node): Promise<boolean> {
   const { path } = input;
   if (areaOf(path) === undefined || earlier?.boot !== undefined || !(await isOlderThanStart(input, node))) return false;
@@ -139,8 +139,8 @@ function getWaitStartTime({ waitBeganAt = Infinity }: BootProof, { ports }: Node
 
 export async function checkChanges(node: BootNode): Promise<Outcome> {
   const [record, inputs, daemon] = await Promise.all([readNote(node), inputsOf(node), node.unit(node.lastDaemon)]);
-  // Monitoring repeats the checks if one of these changes. The folders do when a program is removed.
-  await Promise.all([...inputs.map(({ path }) => path), '/usr/bin', '/usr/sbin'].map(path => node.files.entry(path)));
+  // The two folders change when a program is removed.
+  await trackAsCacheInputs([...inputs.map(({ path }) => path), '/usr/bin', '/usr/sbin'], node.files);
   if (record === undefined && !node.isClusterUp && daemon.activeEnterAt === 0)
     return cannotKnow('muster has not seen the cluster run on this node');
 
@@ -170,7 +170,7 @@ async function matchesRecord(input: Input, record: Note | undefined, node: Node)
   // The daemons write into their folders, so the time of a folder says nothing.
   if (recorded === undefined && (await node.files.type(input.path)) === 'directory') return true;
   if ((await readFingerprint(input, node)) === (recorded ?? '')) return true;
-  // Version 0.4.0 has noted scripts and files of the network in this form.
+  // Version 0.4.0 has recorded scripts and files of the network in this form.
   return (
     record?.boot === undefined && recorded === (await readFingerprint({ ...input, unchecked: withoutLayout }, node))
   );
@@ -199,7 +199,7 @@ export async function isOlderThanStart({ path, reader }: Pick<Input, 'path' | 'r
   return (await changeTimeOf(path, node.files)) <= (await findLastReadTime(reader, node));
 }
 
-/** Programs such as cloud-init write files during the boot, so its end counts. */
+/** Programs such as cloud-init write files during the boot, so the time of multi-user.target counts. */
 async function findLastReadTime(reader: string | undefined, node: Node): Promise<Milliseconds> {
   const { clock } = node.ports;
   const multiUserReachedAt = (await node.unit('multi-user.target')).activeEnterAt || clock.now();

@@ -33,7 +33,10 @@ export interface Input {
   readonly reader?: string;
   /** Returns the part of the text whose change no check can judge. */
   readonly unchecked: (text: string) => string;
-  /** True if a check compares the file with the running corosync, so that a change counts only while that is down or alone. */
+  /**
+   * True if a check compares the file with the running corosync, so that a change counts only while that is down or
+   * alone.
+   */
   readonly isCompared?: true;
 }
 

@@ -1,4 +1,6 @@
-/** Reads from the disk the units that the next boot needs: the services, what they require, prerequisites and resources. */
+/**
+ * Reads from the disk the units that the next boot needs: the services, what they require, prerequisites and resources.
+ */
 import { prerequisiteUnits } from '../../config/prerequisite-units.ts';
 import { logError } from '../../lib/debug-log.ts';
 import { isUnitName } from '../../systemd/unit-name.ts';

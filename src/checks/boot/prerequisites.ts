@@ -56,7 +56,7 @@ export function checkPrerequisites(node: BootNode): Promise<Outcome> {
 /** These are a check of their own, so that monitoring does not run an administrator's programs each time. */
 export async function checkCommands(node: BootNode): Promise<Outcome> {
   const entries = vitalPrerequisites(node.config).filter(hasCommand);
-  // This makes each program an input of the check.
+  // The cache tracks every path that a check reads, so monitoring repeats this one when a program changes.
   const paths = entries.flatMap(listPrograms).filter(program => program.startsWith('/'));
   await settleAll(paths.map(path => node.files.entry(path)));
   return predictAll(entries, node);

@@ -57,7 +57,7 @@ export async function checkWayToPeers(node: BootNode): Promise<Outcome> {
     if (prerequisite && known.every(({ isAddressLost }) => isAddressLost)) continue;
     const way = atLeastOf(
       1,
-      known.map(({ outlook }) => outlook),
+      known.map(({ forecast }) => forecast),
     );
     if (way.is === 'returns') continue;
     // Without that prerequisite, no boot can show that something else sets the ring up.
@@ -73,13 +73,13 @@ async function forecastRingToPeer(
   peer: string,
   own: string | undefined,
   node: BootNode,
-): Promise<{ readonly outlook: Outlook; readonly isAddressLost?: true }> {
+): Promise<{ readonly forecast: Outlook; readonly isAddressLost?: true }> {
   const hop = await nextHopTo(peer, node);
-  if (hop === undefined) return { outlook: notKnown(`muster finds no route to ${peer}`) };
+  if (hop === undefined) return { forecast: notKnown(`muster finds no route to ${peer}`) };
   // Without a known manager, the last boot is the evidence, and the check of the ring address goes by that.
-  if ((await savedSettingsOf(hop.link, node)) === undefined) return { outlook: returns };
+  if ((await savedSettingsOf(hop.link, node)) === undefined) return { forecast: returns };
 
   const addressForecast = own === undefined ? returns : await addressOutlook(own, node);
-  if (addressForecast.is !== 'returns') return { outlook: addressForecast, isAddressLost: true };
-  return { outlook: await networkOutlook(await routeTo(peer, hop, node), node) };
+  if (addressForecast.is !== 'returns') return { forecast: addressForecast, isAddressLost: true };
+  return { forecast: await networkOutlook(await routeTo(peer, hop, node), node) };
 }

@@ -1,6 +1,6 @@
 /**
- * Judges the mount units that needed units require. systemd-analyze cannot, because up to version 249 it counts all that
- * is mounted now, and later not even what the cluster mounts.
+ * Judges the mount units that needed units require. systemd-analyze cannot, because up to version 249 it counts all
+ * that is mounted now, and later not even what the cluster mounts.
  */
 import { fstabPath } from '../../cluster/fstab.ts';
 import { fstabOf, ofEveryBoot } from '../../outlook/mounts.ts';

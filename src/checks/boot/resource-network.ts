@@ -63,7 +63,7 @@ async function checkInterface(resource: Resource, provided: readonly Provided[],
     return cannotKnow(`${id}: its address ${floating} is also in ${saved.place}, so two nodes may get it`);
   // Unless it is told both, the agent takes the card and the mask from the route to its network.
   const needsOnlyCard = floating === undefined || (card !== '' && parameters.has('cidr_netmask'));
-  if (needsOnlyCard) return judgeRequirement(id, { name: link, link, isIn: () => true }, node);
+  if (needsOnlyCard) return judgeRequirement(id, { name: link, link, isConfiguredIn: () => true }, node);
   const route = await routeTo(floating, { link, via: undefined }, node);
   return judgeRequirement(id, { ...route, name: `the network of ${floating}` }, node);
 }

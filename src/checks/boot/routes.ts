@@ -42,7 +42,7 @@ export async function routeTo(address: string, { link, via }: NextHop, node: Boo
   const learnsRoutes = ({ dynamicFamilies, hasLease }: SavedSettings): boolean =>
     dynamicFamilies.includes(family) && (hasLease || hasDynamicAddress || isLinkLocal);
 
-  function isIn(settings: SavedSettings): boolean | undefined {
+  function isConfiguredIn(settings: SavedSettings): boolean | undefined {
     const { routes, hasOtherRoutes } = settings;
     const isLearnt = learnsRoutes(settings);
     const own = routes.filter(leadsThere);
@@ -59,7 +59,7 @@ export async function routeTo(address: string, { link, via }: NextHop, node: Boo
     return reachesGateway ? true : undefined;
   }
 
-  return { name: `a route to ${address}${via === undefined ? '' : ` via ${via}`}`, link, isIn };
+  return { name: `a route to ${address}${via === undefined ? '' : ` via ${via}`}`, link, isConfiguredIn };
 }
 
 /** Returns the saved routes of the other interfaces that have an address. */

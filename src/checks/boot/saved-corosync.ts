@@ -156,13 +156,8 @@ async function findAddressFault(
   if (first === undefined || canonicalAddress(first) === running) return undefined;
   // The node may have been replaced under the same name since it first joined.
   const { stdout } = await askOwner(['corosync-quorumtool', '-l', '-i', '-a'], node);
-  if (
-    new RegExp(`^ *${id} .*`, 'm')
-      .exec(stdout)?.[0]
-      .split(/[\s,]+/)
-      .includes(first)
-  )
-    return undefined;
+  const memberLine = new RegExp(`^ *${id} .*`, 'm').exec(stdout)?.[0];
+  if (memberLine?.split(/[\s,]+/).includes(first)) return undefined;
   return `the ring name ${host} now resolves to ${first}, but the cluster runs with ${running}`;
 }
 
@@ -207,7 +202,8 @@ export async function checkKey(node: BootNode): Promise<Outcome> {
   const verdict = await compareKey(key, runningPath, node);
   if (verdict === 'same') return passed;
 
-  const version = Number(/version '(\d+\.\d)/.exec((await askOwner(['corosync', '-v'], node)).stdout)?.[1] ?? Infinity);
+  const { stdout } = await askOwner(['corosync', '-v'], node);
+  const version = Number(/version '(\d+\.\d)/.exec(stdout)?.[1] ?? Infinity);
   // corosync 2 uses its key by default.
   const settings = new Map([['totem.secauth', version < 3 ? 'on' : 'off'], ...ring.settings]);
   if (protocolOf(settings)['crypto_hash'] === 'none') return notApplicable;

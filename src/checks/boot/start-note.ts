@@ -1,4 +1,4 @@
-/** The stored note of what the starts of this node have proved. */
+/** The stored record of what the starts of this node have proved. */
 import * as z from 'zod/mini';
 import { parseJson } from '../../report/report.ts';
 import type { NodeFacts } from '../node-facts.ts';
@@ -9,9 +9,9 @@ export const goodStartPath = '/var/lib/muster/good-start.json';
 const bootSchema = z.object({
   /** Says why the boot proves nothing about an area, in words that follow "the last boot". */
   unproved: z.object({ network: z.optional(z.string()), mounts: z.optional(z.string()) }),
-  /** Such words for a late server. The files of the network are then unproved, but an address that came in time counts. */
+  /** Describes a late server. The network files are then unproved, but an address that came in time counts. */
   serverWait: z.optional(z.string()),
-  /** Counts from the boot. A file that has changed later may be a repair, which no boot has read. */
+  /** In milliseconds since the boot. A file that changed later may be a repair, which no boot has read. */
   waitBeganAt: z.optional(z.number()),
   /** The files and links in /etc/systemd/system. */
   unitFiles: z.optional(z.array(z.string())),
@@ -31,7 +31,7 @@ export type Note = z.infer<typeof recordSchema>;
 export type BootProof = z.infer<typeof bootSchema>;
 export type Area = keyof BootProof['unproved'];
 
-/** A damaged note counts as none. */
+/** A damaged record counts as none. */
 export function readNote(node: NodeFacts): Promise<Note | undefined> {
   return node.once('good start', async () => {
     const text = await node.saved.read(goodStartPath);

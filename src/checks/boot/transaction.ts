@@ -28,6 +28,7 @@ const script = [
 ].join('\n');
 
 export async function checkTransaction(node: BootNode): Promise<Outcome> {
+  // The cache tracks every path that a check reads, so monitoring repeats this one when a unit file changes.
   const [units] = await Promise.all([neededUnits(node), lastChangeOf(unitFolder, node.files)]);
   const mounts = await undefinedMounts(units, node);
   const stubs = mounts.map(({ mount }) => mount).join(' ');

@@ -1,12 +1,12 @@
 /**
- * Returns the part of a file whose change no check can judge. A line is left out only if its owner judges it, or if no
+ * Returns the part of a file whose change no check can judge. A line is left out only if a tool validates it, or if no
  * value of it can fail a start.
  */
 import { isAutomount, isNoauto, readFstab, type Mount } from '../../cluster/fstab.ts';
 import { ofEveryBoot } from '../../outlook/mounts.ts';
 import { isBind, isVital } from './fstab.ts';
 
-/** Only blanks and tabs are layout, because the owners take a no-break space for a letter. */
+/** Only blanks and tabs are layout, because the programs take a no-break space for a letter. */
 function splitLines(text: string): string[] {
   const lines = text.split(/\r?\n/).map(line => line.replaceAll(/[ \t]+/g, ' ').replaceAll(/^ | $/g, ''));
   return lines.filter((line, index) => !/^([#;]|$)/.test(line) || isContinued(lines[index - 1]));

@@ -17,7 +17,7 @@ import { providerOf } from './shared-storage.ts';
 import { vitalServices } from './starter.ts';
 
 interface Fault {
-  readonly words: string;
+  readonly problem: string;
   /** The path at fault, if a resource could still bring it. */
   readonly path?: string;
 }
@@ -30,14 +30,14 @@ async function judgeUnit(unit: NeededUnit, node: BootNode): Promise<Outcome> {
   if ((await findFaults(unit, node)).length === 0) return passed;
   if (!(await isNeededHere(unit, node))) return notApplicable;
 
-  // The storage may have arrived while muster asked the cluster, so only a second look counts.
+  // The storage may have arrived while muster asked the cluster, so muster checks the files again.
   const outcomes = await Promise.all((await findFaults(unit, node)).map(fault => judgeFault(fault, unit, node)));
   return outcomes.find(({ status }) => status === 'failed') ?? combine(outcomes);
 }
 
-async function judgeFault({ words, path }: Fault, unit: NeededUnit, node: BootNode): Promise<Outcome> {
+async function judgeFault({ problem, path }: Fault, unit: NeededUnit, node: BootNode): Promise<Outcome> {
   const { name, requiredBy, resource, effect } = unit;
-  const message = `${name}${requiredBy ? `, which ${requiredBy} requires,` : ''} would not start: ${words}`;
+  const message = `${name}${requiredBy ? `, which ${requiredBy} requires,` : ''} would not start: ${problem}`;
   const remedy = `repair that, or correct the unit: systemctl cat ${shellQuote(name)}`;
   const finding = alarm('would-not-start', message, remedy, effect);
   if (resource !== undefined) {
@@ -55,13 +55,13 @@ async function findFaults(unit: NeededUnit, node: BootNode): Promise<Fault[]> {
   if (['RootDirectory', 'RootImage'].flatMap(setting).length > 0) return [];
   const conditions = await findFailingConditions(unit, node);
   // systemd skips such a unit, and still starts one that requires it.
-  const isSkipped = conditions.some(({ words }) => words.startsWith('Condition'));
+  const isSkipped = conditions.some(({ problem }) => problem.startsWith('Condition'));
   if (isSkipped && unit.requiredBy !== undefined && !node.services.includes(unit.name)) return [];
 
   const faults = [...conditions, ...(await findMissingFiles(unit, node))];
   if (setting('DynamicUser').length > 0) return faults;
   const account = await missingAccount(setting('User').at(-1), setting('Group').at(-1), node);
-  return account === undefined ? faults : [...faults, { words: account }];
+  return account === undefined ? faults : [...faults, { problem: account }];
 }
 
 function findMissingFiles(unit: NeededUnit, node: BootNode): Promise<Fault[]> {
@@ -72,10 +72,10 @@ function findMissingFiles(unit: NeededUnit, node: BootNode): Promise<Fault[]> {
   const paths = new Set([...programs, ...setting('EnvironmentFile'), ...folders].filter(isPlainPath));
   return collect([...paths], async (path): Promise<Fault[]> => {
     if (await isVolatile(path, node))
-      return (await isMadeByHand(path, unit, node)) ? [{ words: `a reboot removes ${path}` }] : [];
-    if ((await node.files.type(path)) === undefined) return [{ words: `${path} does not exist`, path }];
+      return (await isMadeByHand(path, unit, node)) ? [{ problem: `a reboot removes ${path}` }] : [];
+    if ((await node.files.type(path)) === undefined) return [{ problem: `${path} does not exist`, path }];
     if (programs.includes(path) && !(await isExecutable(path, node)))
-      return [{ words: `${path} is not executable`, path }];
+      return [{ problem: `${path} is not executable`, path }];
     return [];
   });
 }
@@ -117,10 +117,10 @@ function findFailingConditions({ sections }: NeededUnit, node: BootNode): Promis
       const path = value.replace(/^!/, '');
       if (!/Path|File|Directory/.test(key) || !isPlainPath(path) || (await isVolatile(path, node))) return [];
       const exists = (await node.files.type(path)) !== undefined;
-      const words = `${key}=${value} is not met`;
-      if (path === value) return exists ? [] : [{ words, path }];
+      const problem = `${key}=${value} is not met`;
+      if (path === value) return exists ? [] : [{ problem, path }];
       if (!exists || !key.endsWith('PathExists')) return [];
-      return (await providerOf(path, node)) ? [] : [{ words }];
+      return (await providerOf(path, node)) ? [] : [{ problem }];
     },
   );
 }

@@ -9,7 +9,7 @@ export interface Identity {
   /** The current and the permanent hardware address, in lower case. */
   readonly macs: readonly string[];
   /** True if hardware or the host of a container provides the interface, so that no file has to create it. */
-  readonly isGiven: boolean;
+  readonly isPhysical: boolean;
 }
 
 const text = z.optional(z.string());
@@ -29,7 +29,7 @@ export function identityOf(link: string, node: RunningNode): Promise<Identity> {
     return {
       names: [link, ...(row.altnames ?? [])],
       macs: [row.address, row.permaddr].filter(mac => mac !== undefined),
-      isGiven: isHardware || row.link_netnsid !== undefined,
+      isPhysical: isHardware || row.link_netnsid !== undefined,
     };
   });
 }

@@ -79,7 +79,8 @@ async function findMissingPreUpPath(commands: string, { ports }: RunningNode): P
     .split('\n')
     .filter(line => !/[|;]/.test(line));
   const paths = lines.flatMap(line => line.match(/(?<=^|< ?)\/[\w./-]+(?= |$)/g) ?? []);
-  return paths[(await Promise.all(paths.map(path => ports.files.type(path)))).indexOf(undefined)];
+  const types = await Promise.all(paths.map(path => ports.files.type(path)));
+  return paths[types.indexOf(undefined)];
 }
 
 /** A mask with gaps stays as it is, and so makes its address invalid. */

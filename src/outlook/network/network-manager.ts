@@ -64,7 +64,9 @@ function isSameProfile({ file, value }: Profile, loaded: Loaded | undefined): bo
 
 const describeProfile = ({ value }: Profile): string => `the connection "${value('connection.id')}" of NetworkManager`;
 
-/** The highest priority wins, and then the connection that was used last. Of two files with one UUID the newer counts. */
+/**
+ * The highest priority wins, and then the connection that was used last. Of two files with one UUID the newer counts.
+ */
 function selectProfile(
   profiles: readonly Profile[],
   identity: Identity,
@@ -83,7 +85,7 @@ function selectProfile(
     if (name) return name === link;
     if (findDevice(profile) !== undefined) return findDevice(profile) === link;
     if (patterns && !hasName(identity, patterns.split(/[,;]/))) return false;
-    return identity.isGiven && profile.value('connection.type').endsWith('ethernet');
+    return identity.isPhysical && profile.value('connection.type').endsWith('ethernet');
   };
 
   const byAge = profiles

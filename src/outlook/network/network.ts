@@ -33,10 +33,12 @@ export interface NetworkThing {
    * True if the saved settings set up this interface, address or route. Returns undefined
    * if muster cannot tell from them.
    */
-  isIn(saved: SavedSettings): boolean | undefined;
+  isConfiguredIn(saved: SavedSettings): boolean | undefined;
 }
 
-/** Asks every manager, because another one may take the interface over at the boot. Returns undefined if none has it. */
+/**
+ * Asks every manager, because another one may take the interface over at the boot. Returns undefined if none has it.
+ */
 export function savedSettingsOf(link: string, node: RunningNode): Promise<SavedSettings | undefined> {
   return node.once(`settings of ${link}`, async () => {
     const answers = await Promise.all(
@@ -73,7 +75,7 @@ export async function judgeSettings(
   if (obstacle) return { is: 'link-down', ...obstacle };
   if (saved.doubt !== undefined) return { is: 'doubtful', reason: saved.doubt };
 
-  const isSaved = requirement.isIn(saved);
+  const isSaved = requirement.isConfiguredIn(saved);
   if (!isSaved && unparsed !== undefined)
     return {
       is: 'doubtful',

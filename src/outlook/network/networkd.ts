@@ -63,9 +63,9 @@ export async function networkdSettings(link: string, node: RunningNode): Promise
 /** netplan starts networkd whenever it has a file for it. */
 async function willNetworkdStart(node: RunningNode): Promise<boolean> {
   if ((await node.unit(manager)).loadState !== 'loaded') return false;
-  return (
-    [...(await askNetplan(node)).texts.keys()].some(path => path.endsWith('.network')) || runsAtBoot(manager, node)
-  );
+  const { texts } = await askNetplan(node);
+  const hasNetplanFile = [...texts.keys()].some(path => path.endsWith('.network'));
+  return hasNetplanFile || runsAtBoot(manager, node);
 }
 
 async function selectNetworkFile(link: string, inUse: string, node: RunningNode): Promise<Partial<SavedSettings>> {
@@ -166,7 +166,7 @@ function matchesLink({ sections }: NetworkFile, identity: Identity): boolean | u
     const words = value.replace(/^!/, '').split(/\s+/);
     if (key === 'Name') return hasName(identity, words) !== value.startsWith('!');
     // A VLAN or a bond takes over the address of its port, but has no permanent one.
-    if (key === 'PermanentMACAddress' && !identity.isGiven) return false;
+    if (key === 'PermanentMACAddress' && !identity.isPhysical) return false;
     return key.endsWith('MACAddress') ? hasMac(identity, words) : undefined;
   });
   if (results.length === 0 || results.includes(false)) return false;
@@ -186,13 +186,13 @@ async function matchedAtStart({ path }: NetworkFile, inUse: string, node: Runnin
 
 function findCreationDoubt(
   { path }: NetworkFile,
-  { isGiven, names: [link = ''] }: Identity,
+  { isPhysical, names: [link = ''] }: Identity,
   all: readonly NetworkFile[],
 ): string | undefined {
   const isMade = all.some(({ sections }) =>
     ['NetDev', 'Peer'].some(section => valuesOf(sections, section, 'Name').includes(link)),
   );
-  return isGiven || isMade || isVendorFile(path) ? undefined : `no file of networkd creates the interface ${link}`;
+  return isPhysical || isMade || isVendorFile(path) ? undefined : `no file of networkd creates the interface ${link}`;
 }
 
 function parseSettings({ path, sections }: NetworkFile, link: string): Partial<SavedSettings> {

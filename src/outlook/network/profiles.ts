@@ -1,4 +1,6 @@
-/** Lists the connections that NetworkManager would load at the next boot. It notices a changed file only at a reload. */
+/**
+ * Lists the connections that NetworkManager would load at the next boot. It notices a changed file only at a reload.
+ */
 import { basename } from 'node:path';
 import { isUp } from '../../systemd/systemd.ts';
 import { pathsIn, sectionsOf } from '../../systemd/unit-text.ts';

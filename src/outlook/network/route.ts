@@ -32,7 +32,7 @@ export async function routeOutlook({ route, via, dev, table }: RouteSettings, no
     return byLastBoot(node, `a routing daemon sets ${name} (proto ${protocol})`, [unitFolder]);
 
   const isLearnt = protocol === 'dhcp' || protocol === 'ra';
-  function isIn({ routes, dynamicFamilies, hasOtherRoutes }: SavedSettings): boolean | undefined {
+  function isConfiguredIn({ routes, dynamicFamilies, hasOtherRoutes }: SavedSettings): boolean | undefined {
     if (isLearnt) return dynamicFamilies.includes(familyOf(route));
     const isSaved = routes.some(saved => saved.prefix === route && (via === undefined || saved.via === via));
     if (!isSaved && hasOtherRoutes) return undefined;
@@ -41,5 +41,5 @@ export async function routeOutlook({ route, via, dev, table }: RouteSettings, no
     return isSaved && table !== 'main' ? undefined : isSaved;
   }
 
-  return networkOutlook({ name, link, isIn }, node);
+  return networkOutlook({ name, link, isConfiguredIn }, node);
 }

@@ -51,7 +51,7 @@ export const noAddressing: Addressing = { dynamicFamilies: [], addresses: [], ro
 /** An empty destination means the default route, and an empty gateway a direct one. */
 export type WrittenRoute = readonly [destination: string, gateway: string];
 
-/** `addresses` have their prefix length. */
+/** Each entry of `addresses` includes its prefix length, as in `10.0.0.5/24`. */
 export function staticAddressing(
   addresses: readonly string[],
   routes: readonly WrittenRoute[],

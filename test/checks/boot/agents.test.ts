@@ -67,7 +67,7 @@ it('finds a missing agent beside one that hangs', async () => {
   expect(await verdictOn(site(app + primitive('old', 'lsb:old')), hangs)).toBe('resource-not-installed');
 });
 
-it('blames only the agents that have had their whole time', async () => {
+it('reports a timeout only for agents that have had their full time limit', async () => {
   const { unknown } = await nextBootOf(
     together(
       many(9, index => `ocf:lab:A${index}`),
@@ -118,7 +118,7 @@ it('keeps the alarm of an agent that hangs', async () => {
   expect(await verdictOn(monitored, hangs)).toBe('resource-not-installed');
 });
 
-it('ends an alarm as soon as the agent is content', async () => {
+it('clears an alarm as soon as the agent succeeds', async () => {
   const monitored = together(site(app), { isQuick: true, written: new Map() });
   expect(await verdictOn(monitored, validates({ exitCode: 5, stderr: 'no /opt/app' }))).toBe('resource-not-installed');
   expect(await verdictOn(monitored)).toBe('starts');

@@ -23,12 +23,12 @@ it.each<[string, string | undefined, string[]]>([
   expect(await nextBootOf({ ...change, written })).toMatchObject({ unknown });
 });
 
-it('does not note a file that is newer than the start', async () => {
+it('does not record a file that is newer than the start', async () => {
   const setup = { files: { [dropIn]: before }, changed: [dropIn], written: new Map(), notes: true };
   expect(await nextBootOf(setup)).toMatchObject({ outcome: 'unknown', unknown: named });
 });
 
-it('needs no note for a file that is older than the start', async () => {
+it('needs no record of a file that is older than the start', async () => {
   expect((await nextBootOf({ files: { [dropIn]: before, [goodStartPath]: 'damaged' } })).outcome).toBe('starts');
 });
 
@@ -179,7 +179,7 @@ it.each<[string | undefined, FakeUnit, number]>([
   expect([await isRead(time), await isRead(time + 1)]).toEqual([true, false]);
 });
 
-it('takes the digest that 0.4.0 has noted of a script', async () => {
+it('accepts the digest that 0.4.0 has recorded for a script', async () => {
   const note = { schema: 'muster.good-start/1', start: '', bootId: '', states: { '/opt/a': hash('sha256', 'true') } };
   const files = {
     [dropIn]: '[Service]\nExecStartPre=/opt/a',
@@ -220,7 +220,7 @@ it.each<[string, boolean, Setup]>([
   [rules, false, {}],
   [rules, true, upgraded(-89_999)],
   [rules, false, upgraded(-90_000)],
-])('a first boot without peers notes %s: %s', async (path, isNoted, setup) => {
+])('a first boot without peers records %s: %s', async (path, isNoted, setup) => {
   const written = new Map<string, string>();
   await wordsOf(merged(merged(bootNumber('2'), setup), { ...alone, files: { [path]: 'odd' }, written }), checkChanges);
   expect(written.get(goodStartPath)?.includes(path)).toBe(isNoted);

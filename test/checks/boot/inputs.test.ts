@@ -28,7 +28,7 @@ it.each(
   expect([(await inputAt(path))?.unchecked('a'), areaOf(path)]).toEqual(['', undefined]);
 });
 
-it('tells the area by whole names', () => {
+it('assigns a path to an area by whole path components', () => {
   expect(inEtc('fstab netplanner').map(areaOf)).toEqual(['mounts', undefined]);
 });
 

@@ -54,7 +54,7 @@ it.each([
   ).toContain(words);
 });
 
-it('says who would wait', async () => {
+it('says whether muster or corosync would wait', async () => {
   const setup = { it: 'path: /gone', commands: { 'corosync -t': { exitCode: 8 } } };
   expect((await askNode(setup, checkPrerequisites)).results).toMatchObject([
     { prerequisite: 'it', nextBoot: { names: ['it'], waiter: 'muster' } },

@@ -42,7 +42,7 @@ it.each<[string, string, boolean | undefined, Setup?]>([
   );
   const isSaved = await askNode(setup, async node => {
     const thing = await routeTo('10.99.0.1', (await nextHopTo('10.99.0.1', node))!, node);
-    return thing.isIn((await savedSettingsOf(thing.link, node))!);
+    return thing.isConfiguredIn((await savedSettingsOf(thing.link, node))!);
   });
   expect(isSaved).toBe(expected);
 });
@@ -52,7 +52,7 @@ it.each([
   ['fd00::1', false],
 ])('a router advertises the gateway %s: %s', async (via, expected) => {
   const isSaved = await askNode(ring, async node =>
-    (await routeTo('fd99::1', { link: 'eth0', via }, node)).isIn((await savedSettingsOf('eth0', node))!),
+    (await routeTo('fd99::1', { link: 'eth0', via }, node)).isConfiguredIn((await savedSettingsOf('eth0', node))!),
   );
   expect(isSaved).toBe(expected);
 });

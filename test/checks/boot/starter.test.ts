@@ -33,7 +33,7 @@ it.each<[string, string, Setup]>([
   expect(await nextBootOf(setup)).toMatchObject({ outcome, summary: expect.stringContaining(words) });
 });
 
-it('only required services up to pacemaker are vital', () => {
+it('only required services up to pacemaker can keep the cluster down', () => {
   const file = 'services: [a, { unit: b, required: false }, corosync, pacemaker, c]';
   expect(vitalServices(config(file))).toEqual(['a.service', 'corosync.service', 'pacemaker.service']);
 });

@@ -74,7 +74,7 @@ it('tests and reads the file that the options of corosync name', async () => {
   expect(await lookAt(world)).toEqual({ status: 'met', reason: '/srv/cluster.conf is valid' });
 });
 
-describe('a test of the configuration has the patience that corosync itself is given', () => {
+describe('corosync -t gets the start timeout of corosync.service', () => {
   const silent: ScriptedAnswer = { takes: Infinity };
   const unit = (changes: Partial<UnitDetails>, timeoutStartMs = 90_000) => ({
     ...changes,
@@ -98,11 +98,11 @@ describe('a test of the configuration has the patience that corosync itself is g
   it.each([
     ["corosync's own limit", unit({}, 25_000), 25_000],
     ['5 min without a limit', unit({}, Infinity), 300_000],
-  ])('no answer counts as passed after %s', async (_, corosync, limit) => {
+  ])('a test that hangs counts as passed after %s', async (_, corosync, limit) => {
     const world = worldWith(silent, corosync);
     const recorder = await record(conditionOf(specOf('corosync-config', byMuster), polling, world), world);
     await world.clock.advance(limit - 1);
-    expect(recorder.told).toEqual([]);
+    expect(recorder.reported).toEqual([]);
     await world.clock.advance(1);
     expect(recorder.last.status).toBe('met');
     expect(recorder.last.hint).toContain('name server');
@@ -116,7 +116,7 @@ describe('a test of the configuration has the patience that corosync itself is g
     ['cannot be started', { exitCode: undefined, spawnError: 'EAGAIN' }],
     ['crashes', { exitCode: undefined, signal: 'SIGSEGV' }],
     ['ends as no corosync does', { exitCode: 1 }],
-  ])('a test that %s is tried again for as long', async (_, answer) => {
+  ])('a test that %s is retried until that timeout', async (_, answer) => {
     const world = worldWith(answer);
     const recorder = await record(conditionOf(specOf('corosync-config', byMuster), polling, world), world);
     await world.clock.advance(80_000);
@@ -133,15 +133,15 @@ describe('a test of the configuration has the patience that corosync itself is g
     ['where the file asks for it', silent, {}, asWritten],
     ['where corosync itself has failed in this boot', silent, unit({ inactiveExitAt: 5 }), byMuster],
     ['of an answer that is no', { exitCode: 8, stderr: 'parse error in config: No valid name' }, {}, byMuster],
-  ])('nothing counts as passed %s', async (_, answer, corosync, settings) => {
+  ])('a test without a result never counts as passed %s', async (_, answer, corosync, settings) => {
     const world = worldWith(answer, corosync);
     const recorder = await record(conditionOf(specOf('corosync-config', settings), polling, world), world);
     await world.clock.advance(400_000);
-    expect(new Set(recorder.told.map(({ status }) => status))).toEqual(new Set(['unmet']));
+    expect(new Set(recorder.reported.map(({ status }) => status))).toEqual(new Set(['unmet']));
     recorder.abort.abort();
   });
 
-  it('a ring address that no interface has is waited for without any answer, too', async () => {
+  it('waits for a missing ring address even if the test hangs', async () => {
     const world = worldWith(silent);
     world.files.put('/proc/sys/kernel/hostname', { text: 'n1\n' });
     world.files.put(file, { text: 'nodelist {\n  node {\n    name: n1\n    ring0_addr: 10.77.0.11\n  }\n}\n' });
@@ -149,7 +149,7 @@ describe('a test of the configuration has the patience that corosync itself is g
     expect(await lookAt(world, byMuster)).toMatchObject({ status: 'unmet', reason });
   });
 
-  it('is short where corosync runs: its configuration has been read', async () => {
+  it('uses a short timeout if corosync already runs', async () => {
     const world = worldWith(silent, unit({ activeState: 'active', inactiveExitAt: 5, activeEnterAt: 6 }));
     const began = world.clock.now();
     expect((await lookAt(world, byMuster)).status).toBe('met');

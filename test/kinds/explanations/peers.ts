@@ -42,7 +42,7 @@ const row = (
   title: string,
   peers: SettingsOf<'peers'>['peers'],
   arrange: (world: World) => void,
-  told: Pick<Explanation, 'status' | 'reason' | 'hint'>,
+  reported: Pick<Explanation, 'status' | 'reason' | 'hint'>,
 ): Explanation => ({
   title,
   spec: spec(peers),
@@ -50,7 +50,7 @@ const row = (
     onN1(world);
     arrange(world);
   },
-  ...told,
+  ...reported,
 });
 
 export const peers: readonly Explanation[] = [

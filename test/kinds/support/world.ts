@@ -20,7 +20,7 @@ export function createWorld(): World {
 }
 
 export interface Recorder {
-  readonly told: readonly Observation[];
+  readonly reported: readonly Observation[];
   /** The last one told. */
   readonly last: Observation;
   readonly abort: AbortController;
@@ -28,15 +28,15 @@ export interface Recorder {
 
 /** Begins to watch and lets everything of the present instant happen. */
 export async function record(condition: Condition, world: World): Promise<Recorder> {
-  const told: Observation[] = [];
+  const reported: Observation[] = [];
   const abort = new AbortController();
-  condition.watch(observation => told.push(observation), abort.signal);
+  condition.watch(observation => reported.push(observation), abort.signal);
   await world.clock.advance(0);
   return {
-    told,
+    reported,
     abort,
     get last() {
-      const last = told.at(-1);
+      const last = reported.at(-1);
       if (!last) throw new Error('nothing has been told');
       return last;
     },

@@ -2,11 +2,11 @@ import { expect, it } from 'vitest';
 import { hasMac, hasName, identityOf } from '../../../src/outlook/network/identity.ts';
 import { askNode } from '../support/running-node.ts';
 
-const identity = { names: ['eth0', 'ens3'], macs: ['aa:01', 'aa:02'], isGiven: true };
+const identity = { names: ['eth0', 'ens3'], macs: ['aa:01', 'aa:02'], isPhysical: true };
 
 it.each([
   [{ altnames: ['ens3'], address: 'aa:01', permaddr: 'aa:02', link_netnsid: 0 }, identity],
-  [{}, { names: ['eth0'], macs: [], isGiven: false }],
+  [{}, { names: ['eth0'], macs: [], isPhysical: false }],
 ])('reads %j', async (row, expected) => {
   const commands = { 'ip -json link show dev eth0': { stdout: JSON.stringify([row]) } };
   expect(await askNode({ commands }, node => identityOf('eth0', node))).toEqual(expected);

@@ -26,7 +26,7 @@ it.each<[string, Setup, string]>([
   ['may get another file', { files: { [early]: '[Match]\nName=eth*\nDriver=a' }, changed: [early] }, 'unknown'],
   ['has the files of this boot', { files: { [port]: '' }, changed: [] }, 'returns'],
 ])('a bridge whose card %s', async (_, setup, expected) => {
-  const thing = { name: 'br0', link: 'br0', isIn: () => true };
+  const thing = { name: 'br0', link: 'br0', isConfiguredIn: () => true };
   expect((await askNode(merged(bridged, setup), node => networkOutlook(thing, node))).is).toBe(expected);
 });
 
@@ -58,7 +58,9 @@ it.each([
   ['::1', 'returns'],
   ['10.127.0.1', 'unknown'],
 ])('%s on lo: %s', async (name, expected) => {
-  expect((await askNode({}, node => networkOutlook({ name, link: 'lo', isIn: () => true }, node))).is).toBe(expected);
+  expect((await askNode({}, node => networkOutlook({ name, link: 'lo', isConfiguredIn: () => true }, node))).is).toBe(
+    expected,
+  );
 });
 
 it.each([

@@ -112,7 +112,7 @@ test.each([
   expect(passes({ ...flow, hook: direction }, readRuleset(JSON.stringify({ nftables })))).toBe(answer);
 });
 
-test('an outgoing packet has the ends the other way round', () => {
+test('swaps source and destination for an outgoing packet', () => {
   const expr = [
     is(field('ip', 'saddr'), flow.own),
     is(field('ip', 'daddr'), flow.peer),
