@@ -1,17 +1,21 @@
 /** Predicts whether an address of this node is there again after a boot. */
 import { clusterNodes, nodeNamed, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { knownAddresses } from '../cluster/host-names.ts';
+import { linksNow } from '../outlook/network/current-links.ts';
 import { networkOutlook, savedSettingsOf } from '../outlook/network/network.ts';
 import { lost, notKnown, unlessLost, type Lost, type Outlook, type RunningNode } from '../outlook/outlook.ts';
 import type { SavedSettings } from '../outlook/network/saved-settings.ts';
-import { familyOf, linksNow, type Link } from './ip.ts';
+import { familyOf, type Link } from './ip.ts';
 
-export async function addressOutlook(written: string, node: RunningNode): Promise<Outlook> {
-  const [address = ''] = written.split('%');
+export async function addressOutlook(scopedAddress: string, node: RunningNode): Promise<Outlook> {
+  const [address = ''] = scopedAddress.split('%');
   const links = await linksNow(node);
   const link = links.find(({ addresses }) => addresses.some(({ local }) => local === address));
   if (link)
-    return networkOutlook({ name: address, link: link.name, isIn: saved => isSaved(address, link, saved) }, node);
+    return networkOutlook(
+      { name: address, link: link.name, isConfiguredIn: saved => isSaved(address, link, saved) },
+      node,
+    );
 
   // No interface has the IP address now, but the network configuration on disk may still assign it at the next boot.
   // Somebody may have removed the address by hand, or configured it without applying it.
@@ -20,7 +24,7 @@ export async function addressOutlook(written: string, node: RunningNode): Promis
     return unlessLost(notKnown(`${address} is in the settings of ${name}, but not on that interface now`), 'harmless');
   }
 
-  return (await contradiction(address, node)) ?? notKnown(`${address} is on no interface`);
+  return (await findRingAddressConflict(address, node)) ?? notKnown(`${address} is on no interface`);
 }
 
 function isSaved(
@@ -42,7 +46,7 @@ function isSaved(
  * Reports an `address:` prerequisite that names a ring address which corosync.conf does not give to this node. That
  * happens after the node was moved, restored or cloned.
  */
-async function contradiction(address: string, node: RunningNode): Promise<Lost | undefined> {
+async function findRingAddressConflict(address: string, node: RunningNode): Promise<Lost | undefined> {
   const { files } = node.ports;
   const [conf = '', hosts = '', hostname = ''] = await Promise.all([
     readCorosyncConf(files),

@@ -1,16 +1,12 @@
 /**
- * Defines the interface of a kind of prerequisite, such as `tcp` or `mount`, and helpers to build one that polls or
- * follows events. The `ready:` check of a service uses the same kinds.
+ * Defines the interface of a kind of prerequisite, such as `tcp` or `mount`, and the results of its checks. The
+ * `ready:` check of a service uses the same kinds.
  */
 import type * as z from 'zod/mini';
-import { forThisNode } from '../cluster/remedies.ts';
-import { ignoreAbort, oneAtATime, untilAborted, type OneAtATime } from '../lib/async.ts';
-import { logError } from '../lib/debug-log.ts';
-import { formatDuration, type Milliseconds } from '../lib/duration.ts';
+import type { Milliseconds } from '../lib/duration.ts';
 import type { ReasonCode } from '../lib/reason-code.ts';
 import { messageOf } from '../lib/text.ts';
-import type { Clock, Ports } from '../ports.ts';
-import type { Outlook, RunningNode } from '../outlook/outlook.ts';
+import type { Ports } from '../ports.ts';
 
 /**
  * An `unmet` condition can still be met. For a `broken` one, waiting longer cannot help. An `unknown` one could not be
@@ -33,7 +29,7 @@ export interface Observation {
   readonly missingCarrier?: string;
 }
 
-const observing =
+const defineObservationFactory =
   (status: ObservationStatus) =>
   (reason: string, hint?: string, reasonCode?: ReasonCode): Observation => ({
     status,
@@ -42,14 +38,14 @@ const observing =
     ...(reasonCode && { reasonCode }),
   });
 
-export const met = observing('met');
-export const unmet = observing('unmet');
-export const broken = observing('broken');
-export const unknown = observing('unknown');
+export const met = defineObservationFactory('met');
+export const unmet = defineObservationFactory('unmet');
+export const broken = defineObservationFactory('broken');
+export const unknown = defineObservationFactory('unknown');
 
 /** Returns a handler for `catch` that turns the error of a check into a result with the status `unknown`. */
-export function asUnknown(what: string): (error: unknown) => Observation {
-  return error => unknown(`${what}: ${messageOf(error)}`);
+export function asUnknown(reasonPrefix: string): (error: unknown) => Observation {
+  return error => unknown(`${reasonPrefix}: ${messageOf(error)}`);
 }
 
 /** Returns `{ hint }` to spread into the result of a check, or `{}` if there is no hint. */
@@ -144,21 +140,12 @@ export interface Kind<Settings> {
    * Returns sample results for a rehearsal, which simulates a boot without running the real check. Without this method,
    * the simulation shows only "met" or "not met".
    */
-  rehearsed?(settings: Settings): Rehearsed;
-  /**
-   * Predicts whether the prerequisite is met again after a reboot. muster also checks it now, so this method needs to
-   * examine only the configuration.
-   */
-  afterReboot(
-    settings: Settings,
-    node: RunningNode,
-    outlookOf: (part: PartSpec) => Promise<Outlook>,
-  ): Outlook | Promise<Outlook>;
+  rehearsed?(settings: Settings): RehearsalObservations;
   condition(
     settings: Settings,
     ports: Ports,
     options: CheckOptions,
-    conditionOf: (part: PartSpec) => Condition,
+    createPart: (part: PartSpec) => Condition,
   ): Condition;
 }
 
@@ -166,7 +153,7 @@ export interface Kind<Settings> {
  * Made-up results of a check, for simulating a boot: the message when the prerequisite is met, and the result when it
  * is not. `silence` is how long the simulated check takes to fail.
  */
-export type Rehearsed = readonly [met: string, unmet: Observation, silence?: Milliseconds];
+type RehearsalObservations = readonly [met: string, unmet: Observation, silence?: Milliseconds];
 
 /**
  * Sets how often muster checks a prerequisite that it must poll. The pause begins at `initial` and grows by `factor` up
@@ -188,7 +175,7 @@ export interface CheckOptions extends Polling {
   readonly startsAgain?: boolean;
   /** True inside `not:`. */
   readonly isNegated?: boolean;
-  /** It is unset if muster only looks, as in `muster check`. */
+  /** It is unset if muster checks only once, as in `muster check`. */
   readonly run?: WaitingRun;
 }
 
@@ -199,183 +186,4 @@ export interface WaitingRun {
   isParked(unit: string): Promise<boolean>;
 }
 
-// The following code serves prerequisites that have no events. It checks at once, then repeats with growing pauses, and
-// never runs two checks at a time.
-
-interface Poll {
-  /** Checks the prerequisite once. If that takes longer than `tryTimeout`, muster soon stops waiting for the result. */
-  readonly look: (signal: AbortSignal) => Promise<Observation>;
-  readonly tryTimeout: Milliseconds;
-  /**
-   * The pause between checks while the prerequisite is met, for which the last result stays valid. It defaults to the
-   * prerequisite's `every`.
-   */
-  readonly whenMet?: Milliseconds;
-  /**
-   * Subscribes to events, such as a change of corosync.conf, and calls `again` to run the next check without the pause.
-   * Only some polled prerequisites have such events.
-   */
-  readonly nudges?: (again: () => void, signal: AbortSignal) => void;
-}
-
-interface PolledKind<Settings> extends Omit<Kind<Settings>, 'polled' | 'condition'> {
-  readonly poll: (settings: Settings, ports: Ports) => Poll;
-}
-
-export function polledKind<Settings>({ poll, ...kind }: PolledKind<Settings>): Kind<Settings> {
-  return {
-    ...kind,
-    polled: true,
-    condition: (settings, ports, polling) => pollingCondition(poll(settings, ports), polling, ports),
-  };
-}
-
-/**
- * An event, such as an edit of corosync.conf, makes muster check a prerequisite again before it starts a service.
- * muster waits for at most this many such checks, so that constant events cannot block the start.
- */
-const mostRounds = 5;
-/**
- * muster abandons a polled check this long after its `tryTimeout`, so that the check can first report the timeout in
- * its own words.
- */
-const grace = 1000;
-
-export function pollingCondition(poll: Poll, polling: Polling, ports: Ports): Condition {
-  const freshFor = poll.whenMet ?? polling.every;
-  /**
-   * Resolves when muster has checked the prerequisite again after the latest event, such as a change of corosync.conf,
-   * and has reported the result.
-   */
-  let answer = Promise.resolve(undefined);
-
-  async function watch(report: Observer, signal: AbortSignal): Promise<void> {
-    const plan = () => ({ nudge: new AbortController(), reported: Promise.withResolvers<undefined>() });
-    let next = plan();
-
-    // If an event arrives while a check runs, another check must follow, because the running one may have seen the old
-    // state.
-    poll.nudges?.(() => {
-      answer = next.reported.promise;
-      next.nudge.abort();
-    }, signal);
-
-    for (let tries = 0; !signal.aborted;) {
-      const { reported } = next;
-      next = plan();
-      const observation = await boundedCheck(poll, ports, signal);
-      report(observation);
-      reported.resolve(undefined);
-
-      // A met condition is checked at long intervals. If it is lost, the short intervals begin again.
-      const isMet = observation.status === 'met';
-      const wake = AbortSignal.any([signal, next.nudge.signal]);
-      await ports.clock
-        .sleep(isMet ? freshFor : delayAfter(tries, polling, ports.random), wake)
-        .catch(ignoreAbort(wake));
-      tries = isMet || wake.aborted ? 0 : tries + 1;
-    }
-  }
-
-  /**
-   * Waits until a check that began after the latest event has reported, because an earlier "met" may no longer be true.
-   */
-  async function catchUp(): Promise<void> {
-    let awaited: Promise<undefined> | undefined;
-    for (let round = 0; round < mostRounds && awaited !== answer; round += 1) {
-      awaited = answer;
-      await awaited;
-    }
-  }
-
-  return {
-    look: signal => boundedCheck(poll, ports, signal),
-    watch: (report, signal) => void watch(report, signal).catch(ignoreAbort(signal)),
-    freshFor,
-    catchUp: poll.nudges && catchUp,
-  };
-}
-
-/** Returns the pause after try number `tries` (from 0). Jitter only shortens it, so `every` is the longest pause. */
-export function delayAfter(tries: number, polling: Polling, random: () => number): Milliseconds {
-  const delay = Math.min(polling.every, polling.initial * polling.factor ** tries);
-  return polling.jitter ? delay * (1 - random() / 4) : delay;
-}
-
-async function boundedCheck(poll: Poll, ports: Ports, signal: AbortSignal): Promise<Observation> {
-  const finished = new AbortController();
-  const ending = AbortSignal.any([signal, finished.signal]);
-  const silent = () => unknown(`no answer within ${formatDuration(poll.tryTimeout)}`);
-  const limit = ports.clock.sleep(poll.tryTimeout + grace, ending).then(silent);
-
-  try {
-    const seen = await untilAborted(Promise.race([poll.look(ending), limit]), signal);
-    return seen.hint === undefined ? seen : { ...seen, hint: await forThisNode(seen.hint, ports.files) };
-  } finally {
-    finished.abort();
-    limit.catch(logError);
-  }
-}
-
-// The following code serves prerequisites that do not poll. They check only when the system reports a change, as
-// through D-Bus or inotify.
-
-export function eventKind<Settings>(kind: Omit<Kind<Settings>, 'polled'>): Kind<Settings> {
-  return { ...kind, polled: false };
-}
-
-/**
- * The pause before muster repeats an event-driven check whose result may change without an event, as after a read
- * error.
- */
-const retryAfter = 2000;
-
-interface Check<Seen> {
-  /** Reads the current state after an event. Resolves with undefined if the listener should get no result this time. */
-  readonly look: () => Promise<Seen | undefined>;
-  readonly report: (seen: Seen) => void;
-  readonly needsRetry?: (seen: Seen) => boolean;
-}
-
-/**
- * Returns an event handler that runs the check and reports its result, until `signal` aborts. It serves events that
- * only say "something changed", such as those of inotify.
- */
-export function checker<Seen>(
-  { look, report, needsRetry }: Check<Seen>,
-  clock: Clock,
-  signal: AbortSignal,
-): OneAtATime {
-  let isRetryDue = false;
-  const retry = async () => {
-    isRetryDue = true;
-    await clock.sleep(retryAfter, signal).catch(ignoreAbort(signal));
-    isRetryDue = false;
-    if (!signal.aborted) check();
-  };
-
-  const check = oneAtATime(async () => {
-    const seen = await look().catch(ignoreAbort(signal));
-    if (seen === undefined || signal.aborted) return;
-    report(seen);
-    if (needsRetry?.(seen) && !isRetryDue) void retry();
-  });
-
-  return check;
-}
-
-/**
- * Fetches and reports the details after an event that gave only a state, such as "the unit is down". It retries while
- * the answer is `unknown`, and stops when a newer event arrives.
- */
-export async function askForReason(
-  { look, report, isCurrent }: { look: () => Promise<Observation>; report: Observer; isCurrent: () => boolean },
-  clock: Clock,
-  signal: AbortSignal,
-): Promise<void> {
-  for (let seen = await look(); isCurrent() && !signal.aborted; seen = await look()) {
-    report(seen);
-    if (seen.status !== 'unknown') return;
-    await clock.sleep(retryAfter, signal).catch(ignoreAbort(signal));
-  }
-}
+export { pollingCondition } from './polling.ts';

@@ -7,11 +7,10 @@ import { untilAborted } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
-import { byLastBoot, unitFolder } from '../outlook/outlook.ts';
-import { startsAtBoot, unitOutlook } from '../outlook/units.ts';
 import { isUnitName } from '../systemd/unit-name.ts';
 import { inspectUnitRemedy, whyNotLoaded } from '../systemd/failures.ts';
-import { askForReason, asUnknown, eventKind, met, unmet, type Observation } from './condition.ts';
+import { asUnknown, met, unmet, type Observation } from './condition.ts';
+import { askForReason, eventKind } from './event-driven.ts';
 import { textField } from './fields.ts';
 
 const example = 'org.freedesktop.NetworkManager';
@@ -40,30 +39,25 @@ const wellKnownName = textField({
   examples: [example, 'org.freedesktop.UDisks2', 'fi.w1.wpa_supplicant1'],
 });
 
-export const dbus = eventKind({
+export const dbusKind = eventKind({
   key: 'dbus',
   metWhen: 'the name on the system bus has an owner',
   schema: z.strictObject({ dbus: wellKnownName }),
   describe: ({ dbus }) => `dbus ${dbus}`,
-  async afterReboot({ dbus: name }, node) {
-    const unit = await activatedUnit(name, node.ports.files);
-    if (unit !== undefined && (await startsAtBoot((await node.unit(unit)).id, node))) return unitOutlook(unit, node);
-    return byLastBoot(node, `muster knows no unit of the boot that takes the name ${name}`, [unitFolder]);
-  },
   condition({ dbus: name }, ports) {
-    const look = () =>
+    const checkOnce = () =>
       observe(name, ports).catch(asUnknown(`${name} cannot be checked, because the bus did not answer`));
 
     return {
-      look: signal => untilAborted(look(), signal),
+      look: signal => untilAborted(checkOnce(), signal),
       watch(report, signal) {
         let isOwned = false;
-        const changed = (owned: boolean) => {
+        const onOwnerChange = (owned: boolean) => {
           isOwned = owned;
           if (owned) report(met(`${name} has an owner`));
-          else void askForReason({ look, report, isCurrent: () => !isOwned }, ports.clock, signal);
+          else void askForReason({ check: checkOnce, report, isCurrent: () => !isOwned }, ports.clock, signal);
         };
-        ports.systemd.watchName(name, changed, signal);
+        ports.systemd.watchName(name, onOwnerChange, signal);
       },
     };
   },
@@ -72,11 +66,11 @@ export const dbus = eventKind({
 async function observe(name: string, ports: Ports): Promise<Observation> {
   const { owned, activatable } = await ports.systemd.name(name);
   if (owned) return met(`${name} has an owner`);
-  if (activatable) return unmet(`${name} has no owner`, await activationHint(name, ports));
+  if (activatable) return unmet(`${name} has no owner`, await buildActivationHint(name, ports));
   return unmet(`${name} has no owner`, 'its service is not running, or uses another name; see: busctl list');
 }
 
-async function activationHint(name: string, ports: Ports): Promise<string> {
+async function buildActivationHint(name: string, ports: Ports): Promise<string> {
   const unit = await activatedUnit(name, ports.files);
   const [state] = unit === undefined ? [] : await ports.systemd.list([unit]);
   if (!state) return 'its service starts when a program calls it, but muster does not call it';
@@ -106,7 +100,7 @@ const folders = [
  * Returns the systemd unit that D-Bus starts on demand for this bus name. An unreadable service file gives undefined
  * and no error, because the check itself does not need the unit.
  */
-async function activatedUnit(name: string, files: Ports['files']): Promise<string | undefined> {
+export async function activatedUnit(name: string, files: Ports['files']): Promise<string | undefined> {
   for (const folder of folders) {
     const text = await files.read(`${folder}/${name}.service`).catch(logError);
     if (text !== undefined) return /^SystemdService[ \t]*=[ \t]*(\S+)[ \t]*$/m.exec(text)?.[1];

@@ -5,18 +5,20 @@
  */
 import * as z from 'zod/mini';
 import { readCib } from '../cluster/cib.ts';
-import { clusterNodes, nodeNamed, readCorosyncConf, usualConf, type ClusterNode } from '../cluster/corosync-conf.ts';
+import { clusterNodes, readCorosyncConf, usualConf, type ClusterNode } from '../cluster/corosync-conf.ts';
 import { getCorosyncConf, installHints } from '../cluster/remedies.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
-import { canonicalAddress, isLoopback } from '../lib/ip-address.ts';
+import { isLoopback } from '../lib/ip-address.ts';
 import { noted } from '../lib/schema.ts';
 import { count, shortList } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
-import { returns } from '../outlook/outlook.ts';
-import { asUnknown, met, polledKind, unmet, type Observation } from './condition.ts';
-import { canonical, readLinks, cannotSee } from './ip.ts';
+import { asUnknown, met, unmet, type Observation } from './condition.ts';
+import { addressesOf, nodeByHostname } from './corosync-nodes.ts';
+import { watchConf } from './corosync-watch.ts';
+import { readLinks, cannotSee } from './ip.ts';
 import { echo } from './ping.ts';
+import { polledKind } from './polling.ts';
 
 const nameTimeout = 5000;
 const connectTimeout = 2000;
@@ -26,7 +28,7 @@ const badCount = 'must be `all` or a number of other nodes, such as `1`';
 const badPort = 'must be a TCP port from 1 to 65535';
 const peerCount = z.int().check(z.gte(1, badCount), z.lte(1000, badCount));
 
-export const peers = polledKind({
+export const peersKind = polledKind({
   key: 'peers',
   metWhen: 'that many other nodes of corosync.conf answer on one of their ring addresses',
   schema: z.strictObject({
@@ -37,11 +39,9 @@ export const peers = polledKind({
   }),
   describe: ({ peers }) => `peers ${peers}`,
   rehearsed: () => ['enough other nodes answered', unmet('too few other nodes answered'), 2 * connectTimeout],
-  // muster predicts that the peers still answer after a reboot, because rebooting this node does not affect them.
-  afterReboot: () => returns,
   poll: ({ peers, port }, ports) => ({
     tryTimeout: 15_000,
-    nudges: (again, signal) => watchConf(ports, again, signal),
+    subscribe: (recheck, signal) => watchConf(ports, recheck, signal),
     async look(signal) {
       const nodes = await readNodes(ports).catch(asUnknown(`${usualConf} cannot be read`));
       if ('status' in nodes) return nodes;
@@ -69,12 +69,12 @@ async function readNodes({ files }: Ports): Promise<readonly ClusterNode[] | Obs
   if (nodes.length > 0) return nodes;
   // With multicast, corosync.conf of corosync 2 lists no nodes, so muster takes their names from pacemaker's
   // configuration (CIB).
-  const seen = (await readCib(files).catch(logError))?.nodes ?? [];
-  if (seen.length > 0) return seen.map(name => ({ name, names: [name], addresses: [name] }));
+  const cibNodes = (await readCib(files).catch(logError))?.nodes ?? [];
+  if (cibNodes.length > 0) return cibNodes.map(name => ({ name, names: [name], addresses: [name] }));
   return unmet(`${usualConf} lists no nodes`, 'add a `nodelist`, because the nodes in it are the peers');
 }
 
-interface Probe {
+interface PeerProbeResult {
   readonly node: ClusterNode;
   /** The IP addresses of this cluster node, resolved from its `ringX_addr` entries in corosync.conf. */
   readonly addresses: readonly string[];
@@ -91,7 +91,7 @@ export async function probe(
   { port, limit }: { readonly port: number; readonly limit?: Milliseconds },
   ports: Ports,
   signal: AbortSignal,
-): Promise<Probe> {
+): Promise<PeerProbeResult> {
   const resolve = (name: string) => addressesOf(name, limit ?? nameTimeout, ports, signal);
   const addresses = [...new Set((await Promise.all(node.addresses.map(resolve))).flat())];
   const connect = (host: string) => ports.network.connect({ host, port }, limit ?? connectTimeout, signal);
@@ -105,7 +105,7 @@ export async function probe(
   return { node, addresses, answers: statuses.includes('met'), withoutPing: statuses.includes('broken') };
 }
 
-function judgePeers(wanted: number, others: readonly Probe[]): Observation {
+function judgePeers(wanted: number, others: readonly PeerProbeResult[]): Observation {
   if (wanted === 0) return met(`${usualConf} has no other node`);
   const all = count(others.length, 'other node');
   if (wanted > others.length) {
@@ -113,55 +113,17 @@ function judgePeers(wanted: number, others: readonly Probe[]): Observation {
     return unmet(reason, 'correct `peers`, or add the nodes to the cluster');
   }
 
-  const there = others.filter(({ answers }) => answers).map(({ node }) => node.name);
-  const share = `${there.length} of ${all} answered`;
-  if (there.length >= wanted) return met(`${share}: ${shortList(there, mostNamed)}`);
+  const answering = others.filter(({ answers }) => answers).map(({ node }) => node.name);
+  const summary = `${answering.length} of ${all} answered`;
+  if (answering.length >= wanted) return met(`${summary}: ${shortList(answering, mostNamed)}`);
 
   const missing = others.filter(({ answers }) => !answers);
   const names = missing.map(
     ({ node, addresses }) => `${node.name} (${addresses.join(', ') || 'name does not resolve'})`,
   );
-  const reason = `${share}, ${wanted} needed; no answer from ${shortList(names, mostNamed)}`;
+  const reason = `${summary}, ${wanted} needed; no answer from ${shortList(names, mostNamed)}`;
   if (!missing.some(({ withoutPing }) => withoutPing)) return unmet(reason);
   return unmet(reason, `muster tried only TCP, because ping is missing; ${installHints.ping}`);
 }
 
-// The `corosync-config` prerequisite also uses the following helpers, which resolve node names and watch corosync.conf.
-
-export async function nodeByHostname(nodes: readonly ClusterNode[], ports: Ports): Promise<ClusterNode | undefined> {
-  const hostname = await ports.files.read('/proc/sys/kernel/hostname').catch(logError);
-  return nodeNamed(hostname?.trim() ?? '', nodes);
-}
-
-/** Resolves a ring address of corosync.conf. The list is empty if the name does not resolve. */
-export async function addressesOf(
-  name: string,
-  limit: Milliseconds,
-  { network }: Ports,
-  signal: AbortSignal,
-): Promise<string[]> {
-  const literal = canonicalAddress(name);
-  if (literal !== undefined) return [literal];
-  const answer = await network.resolve({ name, type: undefined, server: undefined }, limit, signal);
-  return 'answers' in answer ? answer.answers.map(canonical) : [];
-}
-
-export function watchConf({ files }: Ports, changed: () => void, signal: AbortSignal): void {
-  const compare = onChange(changed);
-  const read = () => void files.read(usualConf).then(compare, changed);
-  read();
-  files.watch(usualConf, read, signal);
-}
-
-/**
- * Returns a listener that calls `again` only if the value differs from the last one. inotify and `ip monitor` also send
- * events when nothing relevant has changed.
- */
-export function onChange(again: () => void): (state: unknown) => void {
-  let last: string | undefined;
-  return state => {
-    const text = JSON.stringify([state]);
-    if (last !== undefined && last !== text) again();
-    last = text;
-  };
-}
+export { addressesOf, nodeByHostname } from './corosync-nodes.ts';

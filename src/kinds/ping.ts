@@ -4,10 +4,10 @@ import { installHints } from '../cluster/remedies.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { NetworkReasonCode } from '../lib/reason-code.ts';
 import type { Ports } from '../ports.ts';
-import { returns } from '../outlook/outlook.ts';
-import { broken, met, polledKind, unknown, unmet, type Observation } from './condition.ts';
+import { broken, met, unknown, unmet, type Observation } from './condition.ts';
 import { scopedIPv6, textField, tryTimeoutField } from './fields.ts';
 import { nameOrIPv4, noAnswer, unanswered } from './network.ts';
+import { polledKind } from './polling.ts';
 
 /** `ping` waits this long for an answer. */
 const waitSeconds = 2;
@@ -34,13 +34,12 @@ const pingTarget = textField({
   examples: ['gateway.example.com', '10.9.0.1', 'fe80::1%eth1'],
 });
 
-export const ping = polledKind({
+export const pingKind = polledKind({
   key: 'ping',
   metWhen: 'the host answers `ping`',
   schema: z.strictObject({ ping: pingTarget, tryTimeout: tryTimeoutField(echoTimeout) }),
   describe: ({ ping }) => `ping ${ping}`,
   rehearsed: ({ ping, tryTimeout = 1000 * waitSeconds }) => [`${ping} answers`, unanswered(ping, noAnswer), tryTimeout],
-  afterReboot: () => returns,
   poll: ({ ping, tryTimeout }, ports) => ({
     tryTimeout: tryTimeout ?? echoTimeout,
     look: signal => echo(ports, ping, signal, tryTimeout),
@@ -63,19 +62,19 @@ const pingErrors: readonly (readonly [RegExp, string, NetworkReasonCode])[] = [
 ];
 
 /**
- * Sends one ICMP echo with the `ping` of iputils, and waits up to `limit` for the reply, or 2 s without it. The result
- * is `broken` if `ping` is not installed. Rejects only on abort.
+ * Sends one ICMP echo with the `ping` of iputils, and waits up to `timeoutMs` for the reply, or 2 s without it. The
+ * result is `broken` if `ping` is not installed. Rejects only on abort.
  */
 export async function echo(
   ports: Ports,
   host: string,
   signal: AbortSignal,
-  limit?: Milliseconds,
+  timeoutMs?: Milliseconds,
 ): Promise<Observation> {
   // Older versions of `ping` accept whole seconds only.
-  const wait = limit === undefined ? waitSeconds : Math.ceil(limit / 1000);
+  const wait = timeoutMs === undefined ? waitSeconds : Math.ceil(timeoutMs / 1000);
   const argv = ['ping', '-n', '-c', '1', '-W', String(wait), host];
-  const result = await ports.commands.run(argv, { timeout: limit ?? echoTimeout, signal, outside: true });
+  const result = await ports.commands.run(argv, { timeout: timeoutMs ?? echoTimeout, signal, outside: true });
   const { exitCode, spawnError, stdout, stderr } = result;
   if (exitCode === 0) return met(`${host} answers`);
   if (spawnError === 'ENOENT') return broken('ping is not installed', installHints.ping);

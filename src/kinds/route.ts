@@ -6,23 +6,10 @@ import * as z from 'zod/mini';
 import { canonicalAddress, networkAddress } from '../lib/ip-address.ts';
 import { noted } from '../lib/schema.ts';
 import type { Ports } from '../ports.ts';
-import { networkOutlook } from '../outlook/network/network.ts';
-import { byLastBoot, notKnown, returns, unitFolder, type Outlook, type RunningNode } from '../outlook/outlook.ts';
-import type { SavedSettings } from '../outlook/network/saved-settings.ts';
-import { addressOutlook } from './address-outlook.ts';
-import { eventKind, met, unmet, type Observation } from './condition.ts';
+import { met, unmet, type Observation } from './condition.ts';
+import { eventKind } from './event-driven.ts';
 import { addressPattern, firstOf, mapped, optional, prefixPattern, textField } from './fields.ts';
-import {
-  askIp,
-  canonical,
-  familyOf,
-  isInNetwork,
-  linksNow,
-  readLinks,
-  subject,
-  type IpProblem,
-  type Subject,
-} from './ip.ts';
+import { askIp, canonical, familyOf, readLinks, subject, type IpProblem, type Subject } from './ip.ts';
 import { checkCarrier, interfaceName } from './links.ts';
 
 const defaultPrefix = { 4: '0.0.0.0/0', 6: '::/0' };
@@ -86,15 +73,14 @@ const routeFields = z.strictObject({
     default: 'main',
   }),
 });
-type RouteSettings = z.infer<typeof routeFields>;
+export type RouteSettings = z.infer<typeof routeFields>;
 
-export const route = eventKind({
+export const routeKind = eventKind({
   key: 'route',
   metWhen: 'the route exists and is usable: not unreachable, and its interface is up with a carrier',
   schema: mapped(routeFields, withDefaultPrefix),
   describe: settings => `route ${routeName(settings)}`,
   rehearsed: settings => [`the route ${routeName(settings)} exists`, judgeRoute(settings, [])],
-  afterReboot: routeOutlook,
   condition(settings, ports) {
     const routes = (settings.dev === undefined ? plainRoutes : namedRoutes)[familyOf(settings.route)];
     return routes.condition(ports, hops => judgeRoute(settings, hops));
@@ -105,69 +91,34 @@ export const route = eventKind({
  * Replaces `route: default` by `0.0.0.0/0`, or by `::/0` if `via:` is an IPv6 address. Only one IP family counts,
  * because an early IPv6 default route would otherwise meet the prerequisite while IPv4 still waits for DHCP.
  */
-function withDefaultPrefix(given: RouteSettings): RouteSettings {
-  if (given.route !== 'default') return given;
-  return { ...given, route: defaultPrefix[given.via ? familyOf(given.via) : 4] };
+function withDefaultPrefix(settings: RouteSettings): RouteSettings {
+  if (settings.route !== 'default') return settings;
+  return { ...settings, route: defaultPrefix[settings.via ? familyOf(settings.via) : 4] };
 }
 
-async function routeOutlook({ route, via, dev, table }: RouteSettings, node: RunningNode): Promise<Outlook> {
-  const hops = await node.once(`routes ${familyOf(route)}`, () =>
-    readRoutes(familyOf(route), true, node.ports, node.signal),
-  );
-  if ('problem' in hops) return notKnown(hops.problem);
-
-  const hop = hops.find(one => one.route === route && one.table === table && goesThrough(one, { via, dev }));
-  const name = `the route ${routeName({ route, via, dev, table })}`;
-  if (hop?.dev === undefined) return notKnown(`${name} does not exist`);
-
-  const { dev: link, protocol } = hop;
-  if (protocol === 'kernel') {
-    // The kernel adds a `proto kernel` route for the network of each local address. So the route returns after a reboot
-    // if that address does.
-    const addresses = (await linksNow(node)).find(each => each.name === link)?.addresses ?? [];
-    const source = addresses.find(address => isInNetwork(address, route.split('/')[0] ?? ''));
-    return source ? addressOutlook(source.local, node) : returns;
-  }
-
-  if (!/^(boot|static|dhcp|ra)$/.test(protocol))
-    return byLastBoot(node, `a routing daemon sets ${name} (proto ${protocol})`, [unitFolder]);
-
-  const isLearnt = protocol === 'dhcp' || protocol === 'ra';
-  function isIn({ routes, dynamicFamilies, hasOtherRoutes }: SavedSettings): boolean | undefined {
-    if (isLearnt) return dynamicFamilies.includes(familyOf(route));
-    const isSaved = routes.some(saved => saved.prefix === route && (via === undefined || saved.via === via));
-    if (!isSaved && hasOtherRoutes) return undefined;
-    // When muster reads the routes configured in NetworkManager or networkd, it does not learn which routing table they
-    // go into. So it cannot predict whether a route in a table other than `main` returns after a reboot.
-    return isSaved && table !== 'main' ? undefined : isSaved;
-  }
-
-  return networkOutlook({ name, link, isIn }, node);
-}
-
-function goesThrough(hop: Hop, { via, dev }: Pick<RouteSettings, 'via' | 'dev'>): boolean {
+export function goesThrough(hop: Hop, { via, dev }: Pick<RouteSettings, 'via' | 'dev'>): boolean {
   const usesDevice = dev === undefined || hop.dev === dev || hop.devNames?.includes(dev) === true;
   return usesDevice && (via === undefined || hop.via === via);
 }
 
 /** Names a route as `ip` writes it. */
-function routeName({ route, via, dev, table }: RouteSettings, showsTable = table !== 'main'): string {
+export function routeName({ route, via, dev, table }: RouteSettings, showsTable = table !== 'main'): string {
   const way = [via && `via ${via}`, dev && `dev ${dev}`, showsTable && `table ${table}`].filter(Boolean);
   return [route === defaultPrefix[4] ? 'default' : route, ...way].join(' ');
 }
 
 function judgeRoute(settings: RouteSettings, hops: readonly Hop[]): Observation {
   const { route, table } = settings;
-  const everywhere = hops.filter(hop => hop.route === route);
-  const here = everywhere.filter(hop => hop.table === table);
-  const wanted = here.filter(hop => goesThrough(hop, settings));
-  const usable = wanted.find(hop => forwardsPackets(hop) && downReason(hop) === undefined);
+  const inAllTables = hops.filter(hop => hop.route === route);
+  const inTable = inAllTables.filter(hop => hop.table === table);
+  const wanted = inTable.filter(hop => goesThrough(hop, settings));
+  const usable = wanted.find(hop => forwardsPackets(hop) && describeWhyDown(hop) === undefined);
   if (usable) return met(`the route ${routeName(usable, false)} exists`);
 
   const name = `the route ${routeName(settings)}`;
   const best = wanted.find(forwardsPackets) ?? wanted[0];
-  if (!best) return unmet(`${name} does not exist`, missingRouteHint(route, here, everywhere));
-  if (forwardsPackets(best)) return unmet(`${name} exists, but ${downReason(best) ?? ''}`, checkCarrier);
+  if (!best) return unmet(`${name} does not exist`, buildMissingRouteHint(route, inTable, inAllTables));
+  if (forwardsPackets(best)) return unmet(`${name} exists, but ${describeWhyDown(best) ?? ''}`, checkCarrier);
 
   const hint = 'such a route drops packets on purpose; find out what sets it, and replace it';
   return unmet(`${name} exists, but has the type ${best.type}`, hint);
@@ -181,16 +132,18 @@ function forwardsPackets({ type }: Hop): boolean {
   return type === 'unicast' || type === 'local';
 }
 
-function downReason({ flags, dev = 'its interface' }: Hop): string | undefined {
+function describeWhyDown({ flags, dev = 'its interface' }: Hop): string | undefined {
   if (flags.includes('dead')) return `${dev} is down`;
   if (flags.includes('linkdown')) return `${dev} has no carrier`;
   return flags.includes('unresolved') ? `its gateway cannot be reached over ${dev}` : undefined;
 }
 
-function missingRouteHint(prefix: string, here: readonly Hop[], everywhere: readonly Hop[]): string {
-  const ways = here.map(hop => (forwardsPackets(hop) ? routeName(hop, false) : `${hop.type} ${routeName(hop, false)}`));
+function buildMissingRouteHint(prefix: string, inTable: readonly Hop[], inAllTables: readonly Hop[]): string {
+  const ways = inTable.map(hop =>
+    forwardsPackets(hop) ? routeName(hop, false) : `${hop.type} ${routeName(hop, false)}`,
+  );
   if (ways.length > 0) return `existing routes: ${firstOf(ways, 3)}`;
-  const other = everywhere.find(({ table }) => table !== 'local')?.table;
+  const other = inAllTables.find(({ table }) => table !== 'local')?.table;
   if (other !== undefined) return `the table ${other} has this route; to use it, set \`table: ${other}\``;
   const setters = `${prefix.endsWith('/0') ? 'DHCP, ' : ''}the network configuration or a routing daemon`;
   const command = prefix.includes(':') ? 'ip -6 route' : 'ip route';
@@ -234,14 +187,14 @@ const routeRow = z.extend(hopRow, {
  * muster runs `ip route` separately for IPv4 and IPv6, because the output for a default route without a gateway does
  * not show its family.
  */
-const plainRoutes = { 4: routesOf(4, false), 6: routesOf(6, false) };
-const namedRoutes = { 4: routesOf(4, true), 6: routesOf(6, true) };
+const plainRoutes = { 4: createRouteSource(4, false), 6: createRouteSource(6, false) };
+const namedRoutes = { 4: createRouteSource(4, true), 6: createRouteSource(6, true) };
 
-function routesOf(family: 4 | 6, withNames: boolean): Subject<Hop[]> {
+function createRouteSource(family: 4 | 6, withNames: boolean): Subject<Hop[]> {
   return subject<Hop[]>('routes', (ports, signal) => readRoutes(family, withNames, ports, signal));
 }
 
-async function readRoutes(
+export async function readRoutes(
   family: 4 | 6,
   withNames: boolean,
   ports: Ports,
@@ -251,11 +204,11 @@ async function readRoutes(
   const [rows, known] = await Promise.all([asking, withNames ? readLinks(ports, signal) : { links: [] }]);
   if ('problem' in rows) return rows;
   const names = new Map('links' in known ? known.links.map(link => [link.name, link.names]) : []);
-  return rows.flatMap(row => hopsOf(row, family, names));
+  return rows.flatMap(row => parseHops(row, family, names));
 }
 
 /** Returns one hop for each gateway of a route that `ip` lists. `names` maps an interface to all its names. */
-function hopsOf(row: z.infer<typeof routeRow>, family: 4 | 6, names: ReadonlyMap<string, readonly string[]>): Hop[] {
+function parseHops(row: z.infer<typeof routeRow>, family: 4 | 6, names: ReadonlyMap<string, readonly string[]>): Hop[] {
   const { dst, table = 'main', type = 'unicast', protocol = 'boot', nexthops = [row] } = row;
   if (dst === undefined) return [];
 

@@ -10,20 +10,11 @@ import { sbdDisksOf } from '../cluster/sbd.ts';
 import { sbds } from '../cluster/units.ts';
 import { count } from '../lib/text.ts';
 import type { Ports } from '../ports.ts';
-import { atLeastOf } from '../outlook/outlook.ts';
 import { daemonSettings } from '../systemd/environment-file.ts';
-import {
-  asUnknown,
-  met,
-  pollingCondition,
-  unmet,
-  withHint,
-  type Kind,
-  type Observation,
-  type PartSpec,
-} from './condition.ts';
+import { asUnknown, met, unmet, withHint, type Kind, type Observation, type PartSpec } from './condition.ts';
+import { pollingCondition } from './polling.ts';
 
-export const sbd: Kind<{ readonly sbd: 'disks' }> = {
+export const sbdKind: Kind<{ readonly sbd: 'disks' }> = {
   key: 'sbd',
   metWhen:
     'the disks that sbd needs are there: the only one of `SBD_DEVICE`, one of two, or two of three; or sbd is not enabled',
@@ -31,17 +22,13 @@ export const sbd: Kind<{ readonly sbd: 'disks' }> = {
   schema: z.strictObject({ sbd: z.literal('disks', { error: 'must be `disks`' }) }),
   describe: () => 'sbd disks',
   rehearsed: () => ['sbd has its disks', unmet('sbd lacks its disks')],
-  async afterReboot(_settings, node, outlookOf) {
-    const disks = await disksOf(node.ports);
-    return atLeastOf(neededOf(disks.length), await Promise.all(disks.map(outlookOf)));
-  },
-  condition(_settings, ports, polling, conditionOf) {
+  condition(_settings, ports, polling, createPart) {
     async function observe(signal: AbortSignal): Promise<Observation> {
       const disks = await disksOf(ports);
-      return judgeDisks(await Promise.all(disks.map(disk => conditionOf(disk).look(signal))));
+      return judgeDisks(await Promise.all(disks.map(disk => createPart(disk).look(signal))));
     }
-    const look = (signal: AbortSignal) => observe(signal).catch(asUnknown('the disks of sbd cannot be checked'));
-    return pollingCondition({ look, tryTimeout: 15_000 }, polling, ports);
+    const checkOnce = (signal: AbortSignal) => observe(signal).catch(asUnknown('the disks of sbd cannot be checked'));
+    return pollingCondition({ look: checkOnce, tryTimeout: 15_000 }, polling, ports);
   },
 };
 
@@ -49,7 +36,7 @@ export const sbd: Kind<{ readonly sbd: 'disks' }> = {
  * Returns a `device` or `path` check for each disk in SBD_DEVICE. The list is empty if sbd is not enabled on this node,
  * or uses only a watchdog.
  */
-async function disksOf({ systemd, files }: Ports): Promise<PartSpec[]> {
+export async function disksOf({ systemd, files }: Ports): Promise<PartSpec[]> {
   const [units, { values }] = await Promise.all([
     Promise.all(sbds.map(unit => systemd.unit(unit))),
     daemonSettings('sbd', files),
@@ -66,15 +53,15 @@ async function disksOf({ systemd, files }: Ports): Promise<PartSpec[]> {
   );
 }
 
-function neededOf(disks: number): number {
+export function neededOf(disks: number): number {
   return Math.ceil(disks / 2);
 }
 
 function judgeDisks(disks: readonly Observation[]): Observation {
   if (disks.length === 0) return met('sbd uses no disk on this node');
   const missing = disks.filter(({ status }) => status !== 'met');
-  const share = `sbd has ${disks.length - missing.length} of its ${count(disks.length, 'disk')}`;
-  const reason = [share, ...missing.map(disk => disk.reason)].join('; ');
+  const summary = `sbd has ${disks.length - missing.length} of its ${count(disks.length, 'disk')}`;
+  const reason = [summary, ...missing.map(disk => disk.reason)].join('; ');
   if (disks.length - missing.length >= neededOf(disks.length)) return met(reason);
   return { ...unmet(reason), ...withHint(missing[0]?.hint) };
 }

@@ -4,15 +4,15 @@
 import * as z from 'zod/mini';
 import { noted } from '../lib/schema.ts';
 import type { Files } from '../ports.ts';
-import { pathOutlook } from '../outlook/paths.ts';
-import { asUnknown, met, polledKind, unmet, type Observation } from './condition.ts';
+import { asUnknown, met, unmet, type Observation } from './condition.ts';
 import { absolutePath } from './fields.ts';
+import { polledKind } from './polling.ts';
 
 const amount = /^(\d{1,9}(?:\.\d{1,9})?) ?(?:%|([KMGTkmgt])([iI]?)([Bb]?))$/;
 const badAmount = 'must be a size such as `500MiB` or `2GB`, or a share below 100 such as `10%`';
 const isAmount = (text: string) => amount.test(text) && !(text.endsWith('%') && Number.parseFloat(text) >= 100);
 
-export const space = polledKind({
+export const spaceKind = polledKind({
   key: 'space',
   metWhen: 'the file system of the path has `free` space left for ordinary users, and a free inode',
   schema: z.strictObject({
@@ -25,7 +25,6 @@ export const space = polledKind({
   }),
   describe: ({ space, free }) => `space ${space} with ${free} free`,
   rehearsed: ({ space, free }) => [`${space} has at least ${free} free`, unmet(`${space} has less than ${free} free`)],
-  afterReboot: ({ space }, node) => pathOutlook(space, node),
   poll: ({ space, free }, { files }) => ({
     tryTimeout: 5000,
     look: () => observe(space, free, files).catch(asUnknown(`${space} cannot be checked`)),
@@ -39,7 +38,9 @@ export const space = polledKind({
 export function bytesOf(free: string, size: number): number {
   const [, number, prefix, binary, byte] = amount.exec(free) ?? [];
   if (prefix === undefined) return (Number(number) / 100) * size;
-  return Number(number) * (binary === '' && byte !== '' ? 1000 : 1024) ** ' KMGT'.indexOf(prefix.toUpperCase());
+  const isDecimal = binary === '' && byte !== '';
+  const exponent = ' KMGT'.indexOf(prefix.toUpperCase());
+  return Number(number) * (isDecimal ? 1000 : 1024) ** exponent;
 }
 
 async function observe(path: string, free: string, files: Files): Promise<Observation> {

@@ -7,7 +7,8 @@ import { ignoreAbort, untilAborted } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { isDevice, isUp, restartIsDue, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
-import { askForReason, asUnknown, unknown, type Condition, type Observation, type Observer } from './condition.ts';
+import { asUnknown, unknown, type Condition, type Observation, type Observer } from './condition.ts';
+import { askForReason } from './event-driven.ts';
 import { noHistory, updateHistory, type UnitHistory } from './unit-history.ts';
 
 export interface UnitObservation extends Observation {
@@ -36,39 +37,39 @@ export interface UnitContext extends UnitHistory {
    * The dependencies that keep the unit from starting: device units that are missing, and systemd-fsck units that
    * failed.
    */
-  readonly lacking: readonly UnitState[];
+  readonly blockers: readonly UnitState[];
 }
 
 export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Condition {
   const { systemd, clock } = ports;
-  const silent = asUnknown(`${unit}: systemd did not answer`);
-  const statesOf = async (names: string[]) => (names.length === 0 ? [] : await systemd.list(names));
+  const onSystemdError = asUnknown(`${unit}: systemd did not answer`);
+  const listStates = async (names: string[]) => (names.length === 0 ? [] : await systemd.list(names));
 
   async function explain(history: UnitHistory, signal: AbortSignal): Promise<UnitObservation> {
     const details = await systemd.details(unit);
-    const seen = await rules.byState(details, history);
-    if (seen) return seen;
+    const result = await rules.byState(details, history);
+    if (result) return result;
 
     const { triggeredBy, upheldBy, requires, bindsTo } = details;
-    const [triggers, needed] = await Promise.all([
-      statesOf([...triggeredBy, ...upheldBy]),
-      statesOf([...new Set([...requires, ...bindsTo])].filter(name => /^systemd-fsck@|\.device$/.test(name))),
-    ]);
+    const dependencies = [...new Set([...requires, ...bindsTo])];
+    const storageUnits = dependencies.filter(name => /^systemd-fsck@|\.device$/.test(name));
+    const [triggers, needed] = await Promise.all([listStates([...triggeredBy, ...upheldBy]), listStates(storageUnits)]);
     const starters = triggers.filter(({ activeState }) => activeState === 'active').map(({ id }) => id);
-    const lacking = needed.filter(state => (isDevice(state) ? !isUp(state) : state.activeState === 'failed'));
-    const observation = await rules.byDetails(details, { ...history, starters, lacking });
+    const blockers = needed.filter(state => (isDevice(state) ? !isUp(state) : state.activeState === 'failed'));
+    const observation = await rules.byDetails(details, { ...history, starters, blockers });
 
     const hasFailed = observation.status !== 'met' && (details.activeState === 'failed' || restartIsDue(details));
-    const words = hasFailed ? await askLastWords(ports, details, signal) : undefined;
-    return words === undefined
+    const lastLogLine = hasFailed ? await askLastWords(ports, details, signal) : undefined;
+    return lastLogLine === undefined
       ? observation
-      : { ...observation, reason: `${observation.reason}; ${logLeads.unit}${words}` };
+      : { ...observation, reason: `${observation.reason}; ${logLeads.unit}${lastLogLine}` };
   }
 
   async function checkOnce(signal: AbortSignal): Promise<Observation> {
     const [state] = await systemd.list([unit]);
     if (!state) return unknown(`${unit}: systemd did not tell its state`);
-    return toObservation(await (rules.byState(state, noHistory) ?? explain(noHistory, signal)));
+    const result = await (rules.byState(state, noHistory) ?? explain(noHistory, signal));
+    return toObservation(result);
   }
 
   function watch(report: Observer, signal: AbortSignal): void {
@@ -81,15 +82,16 @@ export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Con
       const { expiresAt, dependsOn = [] } = observation;
       report(toObservation(observation));
       if (expiresAt !== undefined)
-        clock.sleep(Math.max(1, expiresAt - clock.now()), signal).then(check, ignoreAbort(signal));
+        clock.sleep(Math.max(1, expiresAt - clock.now()), signal).then(recheck, ignoreAbort(signal));
       for (const other of dependsOn.filter(name => !watchedOthers.has(name))) {
         watchedOthers.add(other);
-        systemd.watch(other, check, signal);
+        systemd.watch(other, recheck, signal);
       }
     }
 
-    function check(): void {
-      const thisCheck = (latestCheck += 1);
+    function recheck(): void {
+      latestCheck += 1;
+      const thisCheck = latestCheck;
       const byState = latest && rules.byState(latest, history);
       if (byState && !(byState instanceof Promise)) {
         report(byState);
@@ -98,23 +100,24 @@ export function unitCondition(unit: string, rules: UnitRules, ports: Ports): Con
 
       // muster retries the request for the unit's details if it fails. A new event comes when systemd is back after an
       // outage, but not after a single lost D-Bus call.
-      const look = () => (byState ?? explain(history, signal)).catch(silent);
-      void askForReason({ look, report: publish, isCurrent: () => thisCheck === latestCheck }, clock, signal);
+      const checkDetails = () => (byState ?? explain(history, signal)).catch(onSystemdError);
+      const isCurrent = () => thisCheck === latestCheck;
+      void askForReason({ check: checkDetails, report: publish, isCurrent }, clock, signal);
     }
 
-    const changed = (state: UnitState): void => {
+    const onStateChange = (state: UnitState): void => {
       history = updateHistory(history, latest, state);
       latest = state;
-      check();
+      recheck();
     };
-    systemd.watch(unit, changed, signal);
+    systemd.watch(unit, onStateChange, signal);
   }
 
-  return { look: signal => untilAborted(checkOnce(signal).catch(silent), signal), watch };
+  return { look: signal => untilAborted(checkOnce(signal).catch(onSystemdError), signal), watch };
 }
 
-function toObservation(seen: UnitObservation): Observation {
-  const observation = { ...seen };
+function toObservation(result: UnitObservation): Observation {
+  const observation = { ...result };
   delete observation.expiresAt;
   delete observation.dependsOn;
   return observation;

@@ -12,14 +12,18 @@ export interface UnitHistory {
 
 export const noHistory: UnitHistory = { ran: false, wasStopped: false, failures: 'unknown' };
 
-/** Returns the history after a change from the state `before`, which is undefined at the first look. */
+/** Returns the history after a change from the state `before`, which is undefined for the first state. */
 export function updateHistory(history: UnitHistory, before: UnitState | undefined, state: UnitState): UnitHistory {
   const wasStopped = isStopRequest(before, state) || (history.wasStopped && !runsAgain(before, state));
   // systemd 239 does not signal the state `failed` before an automatic restart.
   if (state.activeState === 'failed' || restartIsDue(state)) return { ran: false, wasStopped, failures: 'seen' };
 
   const isBeforeStart = before === undefined && state.activeState === 'inactive';
-  return { ran: history.ran || isAtWork(state), wasStopped, failures: isBeforeStart ? 'none' : history.failures };
+  return {
+    ran: history.ran || isRunningExecStart(state),
+    wasStopped,
+    failures: isBeforeStart ? 'none' : history.failures,
+  };
 }
 
 /** True if the unit starts again, or has outlived its job, which was then only a reload. */
@@ -32,7 +36,7 @@ function runsAgain(before: UnitState | undefined, state: UnitState): boolean {
  * True if the unit has reached its ExecStart= command and is still running. ExecCondition= and ExecStartPre= do not
  * count, because systemd may still skip the unit at that stage.
  */
-function isAtWork({ activeState, subState }: UnitState): boolean {
+function isRunningExecStart({ activeState, subState }: UnitState): boolean {
   if (activeState === 'activating') return /^start(-post)?$/.test(subState);
   return activeState === 'active' && subState === 'running';
 }

@@ -6,15 +6,11 @@ import * as z from 'zod/mini';
 import { noted } from '../lib/schema.ts';
 import { shellQuote } from '../lib/shell.ts';
 import type { Ports } from '../ports.ts';
-import { deviceOutlook } from '../outlook/devices.ts';
-import { mountOutlook } from '../outlook/mounts.ts';
-import { idleUnitOutlook, onDemandOutlook, unitOutlook } from '../outlook/units.ts';
 import { isInactive, isUp, restartIsDue, startIsQueued, type UnitDetails, type UnitState } from '../systemd/systemd.ts';
-import { completeUnitName, isUnitName, pathOfUnit, unitType } from '../systemd/unit-name.ts';
+import { completeUnitName, isUnitName, unitType } from '../systemd/unit-name.ts';
 import { toPullIn, stateOf, unmetConditions, whyNotLoaded, whyServiceDown, whySkipped } from '../systemd/failures.ts';
 import {
   broken,
-  eventKind,
   met,
   unmet,
   type Condition,
@@ -22,8 +18,9 @@ import {
   type UnitToStart,
   type WaitingRun,
 } from './condition.ts';
+import { eventKind } from './event-driven.ts';
 import { optional, textField, unitPattern, withRules } from './fields.ts';
-import { judgeIdleService } from './idle-service.ts';
+import { judgeIdleServiceAndRecordStop } from './idle-service.ts';
 import { checkUptime, mayHaveCrashed } from './restarted-service.ts';
 import { unitCondition, type UnitContext, type UnitRules } from './unit-condition.ts';
 
@@ -63,7 +60,7 @@ const fields = z.strictObject({
   ),
 });
 
-export const unit = eventKind({
+export const unitKind = eventKind({
   key: 'unit',
   metWhen: 'the unit is active, is a oneshot that has succeeded in this boot, or has run and its socket listens',
   schema: withRules(fields, ({ unit, state, start }, refuse) => {
@@ -72,55 +69,52 @@ export const unit = eventKind({
     if (state === 'finished' && unitType(unit) !== 'service')
       refuse('state', '`finished` is for services only: other units run nothing that could finish');
   }),
-  describe: ({ unit, state, start }) =>
-    `unit ${unit}${state === 'active' ? '' : ` ${state}`}${start === true ? ', started by muster' : ''}`,
-  afterReboot({ unit, state }, node) {
-    if (state === 'inactive') return idleUnitOutlook(unit, node);
-    if (unitType(unit) === 'mount') return mountOutlook({ mount: pathOfUnit(unit) }, node);
-    if (unitType(unit) === 'device') return deviceOutlook(pathOfUnit(unit), node);
-    return state === 'active' ? onDemandOutlook(unit, node) : unitOutlook(unit, node);
+  describe({ unit, state, start }) {
+    const stateSuffix = state === 'active' ? '' : ` ${state}`;
+    const startSuffix = start === true ? ', started by muster' : '';
+    return `unit ${unit}${stateSuffix}${startSuffix}`;
   },
   condition({ unit, state, start }, ports, { startsAgain, isNegated, run }) {
     // Under `not:`, a service that is idle must not count, and one that has just restarted must.
     const isInOperation = state === 'active' && isNegated !== true;
     const conditionWith = (rules: UnitRules): Condition =>
       unitCondition(unit, isInOperation ? withServiceRules(rules, ports, run) : rules, ports);
-    const beforeStart = unitRules(state, true);
+    const beforeStart = createUnitRules(state, true);
     const toStart: UnitToStart = { unit, look: signal => unitCondition(unit, beforeStart, ports).look(signal) };
 
     if (start !== true) {
-      const condition = conditionWith(unitRules(state));
+      const condition = conditionWith(createUnitRules(state));
       return run ? withFirstStart(condition, toStart, run) : condition;
     }
-    const afterStart = startedByMuster(unitRules(state));
-    const condition = conditionWith(startsAgain ? startedAgain(afterStart) : afterStart);
+    const afterStart = withManualStartHint(createUnitRules(state));
+    const condition = conditionWith(startsAgain ? withRestartByMuster(afterStart) : afterStart);
     return { ...condition, look: signal => conditionWith(beforeStart).look(signal), starts: [toStart] };
   },
 });
 
-/** Adds to the rules of `state: active` that a running service may not count, and that an idle one may. */
+/** Extends `state: active`. A service that has just crashed is unmet, and one that runs on demand may be met. */
 function withServiceRules(rules: UnitRules, ports: Ports, run: WaitingRun | undefined): UnitRules {
   return {
     byState(state, history) {
-      const seen = rules.byState(state, history);
-      if (seen === undefined || !mayHaveCrashed(state, history)) return seen;
-      return checkUptime(state.name, history, ports).then(tooYoung => tooYoung ?? seen);
+      const observation = rules.byState(state, history);
+      if (observation === undefined || !mayHaveCrashed(state, history)) return observation;
+      return checkUptime(state.name, history, ports).then(recentCrash => recentCrash ?? observation);
     },
     async byDetails(details, context) {
-      const seen = await rules.byDetails(details, context);
-      if (seen.status !== 'unmet') return seen;
-      return (await judgeIdleService(details, context, ports, run)) ?? seen;
+      const observation = await rules.byDetails(details, context);
+      if (observation.status !== 'unmet') return observation;
+      return (await judgeIdleServiceAndRecordStop(details, context, ports, run)) ?? observation;
     },
   };
 }
 
-/** Has the run start a service that waits for its first client. */
+/** Starts a socket-activated service once, because its first client may be the cluster itself. */
 function withFirstStart(condition: Condition, toStart: UnitToStart, run: WaitingRun): Condition {
   let isRequested = false;
   const watch: Condition['watch'] = (report, signal) =>
-    condition.watch(seen => {
-      report(seen);
-      if (seen.reasonCode !== 'awaits-client' || isRequested) return;
+    condition.watch(observation => {
+      report(observation);
+      if (observation.reasonCode !== 'awaits-client' || isRequested) return;
       isRequested = true;
       run.startOnce(toStart);
     }, signal);
@@ -130,25 +124,25 @@ function withFirstStart(condition: Condition, toStart: UnitToStart, run: Waiting
 // The following functions say what the state of a unit means for `unit:`. They have no side effects.
 
 /**
- * Returns the functions that judge a unit against the `state:` of its prerequisite. `yetToStart` is true if muster will
- * start the unit, but has not done so yet.
+ * Returns the functions that judge a unit against the `state:` of its prerequisite. `isStartPending` is true if muster
+ * will start the unit, but has not done so yet.
  */
-function unitRules(wanted: WantedState, yetToStart = false): UnitRules {
-  if (wanted === 'inactive') return { byState: idleByState, byDetails: idleNow };
+function createUnitRules(wanted: WantedState, isStartPending = false): UnitRules {
+  if (wanted === 'inactive') return { byState: judgeInactiveByState, byDetails: observeInactive };
   return {
     byState(state) {
-      if (!isUp(state)) return notUpByState(state);
+      if (!isUp(state)) return judgeDownState(state);
       if (wanted === 'active' || state.subState === 'exited') return met(`${state.name} is ${stateOf(state)}`);
       return unmet(`${state.name} is still running`);
     },
     byDetails(details, context) {
       const { name, loadState } = details;
-      const unusable = notLoaded(details);
+      const unusable = judgeLoadFailure(details);
       if (unusable) return unusable;
       if (hasFinished(details, context, wanted)) return met(`${name} has finished successfully`);
 
       // muster has yet to start this unit, so an earlier failure makes the prerequisite only unmet, not broken.
-      if (yetToStart && !details.refuseManualStart && loadState === 'loaded' && isInactive(details))
+      if (isStartPending && !details.refuseManualStart && loadState === 'loaded' && isInactive(details))
         return unmet(`${name} ${whyServiceDown(details).fact}`, 'muster starts it in the next run');
       return explainDown(details, context.starters);
     },
@@ -156,13 +150,13 @@ function unitRules(wanted: WantedState, yetToStart = false): UnitRules {
 }
 
 /** Keeps muster from advising `start: true` for an entry that has it. */
-function startedByMuster(rules: UnitRules): UnitRules {
+function withManualStartHint(rules: UnitRules): UnitRules {
   return {
     ...rules,
     async byDetails(details, context) {
-      const seen = await rules.byDetails(details, context);
-      if (seen.reasonCode !== 'not-started' || details.refuseManualStart) return seen;
-      return { ...seen, hint: `to start it: systemctl start ${shellQuote(details.name)}` };
+      const observation = await rules.byDetails(details, context);
+      if (observation.reasonCode !== 'not-started' || details.refuseManualStart) return observation;
+      return { ...observation, hint: `to start it: systemctl start ${shellQuote(details.name)}` };
     },
   };
 }
@@ -171,27 +165,28 @@ function startedByMuster(rules: UnitRules): UnitRules {
  * Changes how a unit is judged if muster restarts it after each failure (`start: true` at boot). A failed unit is then
  * unmet and not broken, and the message says that muster starts it again.
  */
-function startedAgain(rules: UnitRules): UnitRules {
+function withRestartByMuster(rules: UnitRules): UnitRules {
   return {
     ...rules,
     byDetails(details, context) {
-      const seen = rules.byDetails(details, context);
-      if (details.loadState !== 'loaded' || details.activeState !== 'failed' || restartIsDue(details)) return seen;
+      const observation = rules.byDetails(details, context);
+      if (details.loadState !== 'loaded' || details.activeState !== 'failed' || restartIsDue(details))
+        return observation;
       const { fact, remedy } = whyServiceDown(details);
       return unmet(`${details.name} ${fact}, and muster starts it again`, remedy, 'started-again');
     },
   };
 }
 
-function notUpByState(state: UnitState): Observation | undefined {
+function judgeDownState(state: UnitState): Observation | undefined {
   const { name, activeState, loadState, subState } = state;
-  if (loadState === 'not-found') return notFound(state);
+  if (loadState === 'not-found') return judgeMissingUnit(state);
 
   // Returning undefined makes muster fetch the unit's full properties, because only they say what is wrong with the
   // unit file.
   if (loadState === 'bad-setting' || loadState === 'error') return undefined;
 
-  const unusable = notLoaded(state);
+  const unusable = judgeLoadFailure(state);
   if (unusable) return unusable;
 
   // If systemd is about to restart the unit, muster fetches its full properties to report why it failed.
@@ -214,7 +209,7 @@ export function seeJobsBefore(unit: string): string {
  * Pairs of unit names that Red Hat and Debian use for the same daemon. If a unit does not exist, the hint suggests its
  * other name.
  */
-const twins = [
+const distributionAliases = [
   ['chronyd', 'chrony'],
   ['ntpd', 'ntpsec'],
   ['iscsi', 'open-iscsi'],
@@ -223,16 +218,16 @@ const twins = [
   ['sshd', 'ssh'],
 ].map(names => names.map(name => `${name}.service`));
 
-function notFound(state: UnitState): Observation | undefined {
+function judgeMissingUnit(state: UnitState): Observation | undefined {
   const { name } = state;
   // Mount, swap, scope and device units can appear later without a unit file, so a missing one is unmet and not broken.
   if (['mount', 'swap', 'scope', 'device'].includes(unitType(name) ?? ''))
     return unmet(`${name} does not exist`, 'no unit file creates it, so it exists only once something creates it');
-  const twin = twins.find(names => names.includes(name))?.find(other => other !== name);
-  return notLoaded(state, twin && `some distributions call it ${twin}; `);
+  const alias = distributionAliases.find(names => names.includes(name))?.find(other => other !== name);
+  return judgeLoadFailure(state, alias && `some distributions call it ${alias}; `);
 }
 
-function notLoaded(unit: UnitState & { readonly loadError?: string }, alias = ''): Observation | undefined {
+function judgeLoadFailure(unit: UnitState & { readonly loadError?: string }, alias = ''): Observation | undefined {
   const problem = whyNotLoaded(unit.name, unit);
   return problem && broken(`${unit.name} ${problem.fact}`, alias + problem.remedy);
 }
@@ -241,7 +236,8 @@ function hasFinished({ service, ...unit }: UnitDetails, { ran }: UnitContext, wa
   if (!service || unit.activeState !== 'inactive' || service.result !== 'success') return false;
   const isOneshot = service.type === 'oneshot' && !service.remainAfterExit;
   const wasReset = unit.stateChangeAt > unit.inactiveEnterAt;
-  return (isOneshot || wanted === 'finished') && (ran || (unit.inactiveEnterAt > 0 && !wasReset));
+  const hasRun = ran || (unit.inactiveEnterAt > 0 && !wasReset);
+  return hasRun && (isOneshot || wanted === 'finished');
 }
 
 function explainDown(details: UnitDetails, starterUnits: readonly string[]): Observation {
@@ -261,10 +257,10 @@ function explainDown(details: UnitDetails, starterUnits: readonly string[]): Obs
   if (skipped) return unmet(`${name} ${skipped.fact}`, skipped.remedy);
   if (details.service?.result === 'exec-condition') return unmet(`${name} ${fact}`, remedy);
   if (starters !== '') return unmet(`${name} is inactive, and ${starters} will start it`);
-  return unmet(`${name} is inactive`, howToStart(details), 'not-started');
+  return unmet(`${name} is inactive`, buildStartHint(details), 'not-started');
 }
 
-function howToStart({ name, unitFileState, refuseManualStart }: UnitDetails): string {
+function buildStartHint({ name, unitFileState, refuseManualStart }: UnitDetails): string {
   if (refuseManualStart) return toPullIn(name);
   const start = `systemctl start ${shellQuote(name)}`;
   if (unitFileState.startsWith('enabled'))
@@ -274,7 +270,7 @@ function howToStart({ name, unitFileState, refuseManualStart }: UnitDetails): st
   return `no other unit starts it, so start it now: ${start}; at each boot${enable}add \`start: true\` to its prerequisite`;
 }
 
-function idleByState(state: UnitState): Observation | undefined {
+function judgeInactiveByState(state: UnitState): Observation | undefined {
   const { name, activeState } = state;
   if (isUp(state)) {
     if (state.job?.type === 'stop') return unmet(`${name} is active, and its stop is queued`);
@@ -291,9 +287,9 @@ function idleByState(state: UnitState): Observation | undefined {
 
   // systemd 252 shows a service as failed or inactive for an instant before it restarts it. So muster asks for the
   // service's full properties before it believes that, because by then systemd has decided.
-  return unitType(state.id) === 'service' ? undefined : idleNow(state);
+  return unitType(state.id) === 'service' ? undefined : observeInactive(state);
 }
 
-function idleNow({ name, activeState }: UnitState): Observation {
+function observeInactive({ name, activeState }: UnitState): Observation {
   return met(`${name} does not run (${activeState})`);
 }

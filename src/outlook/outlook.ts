@@ -1,7 +1,8 @@
 /**
- * An outlook is the prediction of whether a prerequisite is met again at the next boot. The modules in this folder make
+ * Defines the forecast of whether a prerequisite is met again at the next boot. The modules in this folder make
  * it for units, mounts, devices, paths and the network.
  */
+import type { PartSpec } from '../kinds/condition.ts';
 import type { WarningCode } from '../messages/findings.ts';
 import type { Ports } from '../ports.ts';
 import type { UnitFacts } from '../systemd/systemd.ts';
@@ -37,8 +38,8 @@ export const returns: Outlook = { is: 'returns' };
 export const notKnown = (reason: string): Outlook => ({ is: 'unknown', reason });
 export const lost = (code: WarningCode, reason: string, remedy: string): Lost => ({ is: 'lost', code, reason, remedy });
 
-export function unlessLost(outlook: Outlook, ifUnmetNow: NonNullable<NotLost['ifUnmetNow']>): Outlook {
-  return outlook.is === 'lost' ? outlook : { ...outlook, ifUnmetNow };
+export function unlessLost(forecast: Outlook, ifUnmetNow: NonNullable<NotLost['ifUnmetNow']>): Outlook {
+  return forecast.is === 'lost' ? forecast : { ...forecast, ifUnmetNow };
 }
 
 /**
@@ -137,3 +138,6 @@ export async function lostUnlessSeen(node: RunningNode, loss: Lost, dependsOn: r
  * units than the last.
  */
 export const unitFolder = '/etc/systemd/system';
+
+/** Predicts one inner check of a prerequisite, such as an entry of `any:` or a disk of sbd. */
+export type PartForecaster = (part: PartSpec) => Promise<Outlook>;

@@ -9,6 +9,7 @@ import type { Milliseconds } from '../../lib/duration.ts';
 import { millisecondsOf } from '../../lib/iso-time.ts';
 import { lastChangeOf } from '../../outlook/changes.ts';
 import { unitFolder, type RunningNode } from '../../outlook/outlook.ts';
+import type { Files } from '../../ports.ts';
 import type { Report, ReportedPrerequisite } from '../../report/report.ts';
 import { wholeBoot } from '../../report/whole-boot.ts';
 import { isUp } from '../../systemd/systemd.ts';
@@ -37,23 +38,23 @@ export function patienceOf({ isThorough }: Pick<BootQuestion, 'isThorough'>): Mi
   return isThorough ? 30_000 : 7000;
 }
 
-export async function bootNodeOf(question: BootQuestion): Promise<BootNode> {
-  const { config, ports, signal } = question;
+export async function bootNodeOf(inputs: BootQuestion): Promise<BootNode> {
+  const { config, ports, signal } = inputs;
   const facts = look(config, ports, { signal, network: ports.network });
   const lastDaemon = lastOfTheCluster(facts.services) ?? facts.services[0] ?? bootUnit;
   const started = prerequisiteUnits(config).filter(unit => unit.started);
   const leaves = config.prerequisites.flatMap(({ spec }) => leavesOf(spec));
   return {
-    ...question,
+    ...inputs,
     ...facts,
     lastDaemon,
-    patience: patienceOf(question),
+    patience: patienceOf(inputs),
     isClusterUp: isUp(await facts.unit(lastDaemon)),
     startedByMuster: new Set(started.map(({ unit }) => unit)),
     iscsiLogins: new Set(
       leaves.flatMap(({ kind, settings }) => (kind === 'iscsi' ? settings.iscsi.toLowerCase() : [])),
     ),
-    lastBootRun: () => facts.once('last boot', question.lastBootRun),
+    lastBootRun: () => facts.once('last boot', inputs.lastBootRun),
     name: '',
     toRemove: '',
     lastBoot: () => Promise.resolve('never'),
@@ -72,10 +73,10 @@ export function findInReport({ spec }: Prerequisite, run: Report | undefined): R
 export function seenBy(prerequisite: Prerequisite, node: BootNode): BootNode {
   const { name, implicit } = prerequisite;
   const toRemove = implicit ? '' : `remove ${name} from the prerequisites`;
-  return { ...node, name, toRemove, lastBoot: dependsOn => resultAtLastBoot(prerequisite, dependsOn, node) };
+  return { ...node, name, toRemove, lastBoot: dependsOn => readResultAtLastBoot(prerequisite, dependsOn, node) };
 }
 
-async function resultAtLastBoot(
+async function readResultAtLastBoot(
   prerequisite: Prerequisite,
   dependsOn: readonly string[],
   node: BootNode,
@@ -97,4 +98,9 @@ async function resultAtLastBoot(
 
   const lacksNetworkProof = isOfArea(entry, 'network') && boot?.unproved.network !== undefined;
   return lacksNetworkProof || mayHaveHadHelp(entry, run) ? 'late' : 'met';
+}
+
+/** Makes monitoring repeat a check when one of the paths changes. Its cache tracks every path that a check reads. */
+export async function trackAsCacheInputs(paths: readonly string[], files: Pick<Files, 'entry'>): Promise<void> {
+  await Promise.all(paths.map(path => files.entry(path)));
 }

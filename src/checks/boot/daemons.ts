@@ -4,6 +4,7 @@ import { cibPath } from '../../cluster/cib.ts';
 import { confSections, corosyncConfPath, readCorosyncConf } from '../../cluster/corosync-conf.ts';
 import { corosync, pacemaker } from '../../cluster/units.ts';
 import { runWithoutLogs } from '../../kinds/corosync-quiet.ts';
+import { splitQuotedWords } from '../../lib/quoted-words.ts';
 import { cachedDaily } from '../../outlook/daily-cache.ts';
 import { askOwner, firstLineOf, outputOf } from '../../outlook/owners.ts';
 import type { CommandResult } from '../../ports.ts';
@@ -12,7 +13,7 @@ import { valuesOf } from '../../systemd/unit-text.ts';
 import { collect } from '../node-facts.ts';
 import { cannotKnow, failed, notApplicable, passed, type Outcome } from '../outcome.ts';
 import { alarm } from '../result.ts';
-import type { BootNode } from './boot-node.ts';
+import { trackAsCacheInputs, type BootNode } from './boot-node.ts';
 import {
   environmentFilesOf,
   isExecutable,
@@ -25,13 +26,11 @@ import { protocolOf } from './running-corosync.ts';
 import { missingAccount } from './unit-settings.ts';
 
 /** Returns the variables that a unit would start with. Its files override `Environment=`. */
-export async function environmentOf(
+async function readSavedUnitEnvironment(
   unit: Pick<NeededUnit, 'sections'>,
   node: BootNode,
 ): Promise<ReadonlyMap<string, string>> {
-  const words = valuesOf(unit.sections, 'Service', 'Environment').flatMap(
-    line => line.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? [],
-  );
+  const words = valuesOf(unit.sections, 'Service', 'Environment').flatMap(line => splitQuotedWords(line));
   const texts = await Promise.all(environmentFilesOf(unit).map(path => node.saved.read(path)));
   return variables([...words.map(word => word.replaceAll(/["']/g, '')), ...texts].join('\n'));
 }
@@ -40,7 +39,7 @@ export async function checkCorosyncOptions(node: BootNode): Promise<Outcome> {
   if (!node.services.includes(corosync)) return notApplicable;
   const unit = await readUnit(corosync, node);
   const [program = '', ...words] = startCommandsOf(unit).find(([first = '']) => /bin\/corosync$/.test(first)) ?? [];
-  const environment = await environmentOf(unit, node);
+  const environment = await readSavedUnitEnvironment(unit, node);
   const line = words.join(' ').replaceAll(/\$\{?(\w+)\}?/g, (_, name: string) => environment.get(name) ?? '');
   const options = line.split(/\s+/).filter(word => word !== '' && word !== '-f');
   // The prerequisite corosync-config tests corosync without options.
@@ -54,8 +53,8 @@ export async function checkCorosyncOptions(node: BootNode): Promise<Outcome> {
   const path = await corosyncConfPath(node.files);
   const text = (await node.files.read(path)) ?? '';
   const isAlarm = ({ exitCode }: CommandResult) => exitCode !== 0;
-  const question = { key: 'corosync options', paths: [program, path], values: options, isAlarm };
-  const result = await cachedDaily(question, node, () =>
+  const cacheRequest = { key: 'corosync options', paths: [program, path], values: options, isAlarm };
+  const result = await cachedDaily(cacheRequest, node, () =>
     runWithoutLogs([program, '-t', ...options], { path, text }, node),
   );
   if (result.exitCode === 0) return passed;
@@ -67,7 +66,7 @@ const subdaemons = ['based', 'fenced', 'execd', 'attrd', 'schedulerd', 'controld
 const reinstall = 'finish the upgrade, or reinstall its package';
 
 export async function checkLibraries(node: BootNode): Promise<Outcome> {
-  const helpers = node.services.includes(pacemaker) ? await subdaemonPaths(node) : [];
+  const helpers = node.services.includes(pacemaker) ? await findSubdaemonPaths(node) : [];
   const [gone] = await collect(helpers, async path => ((await isExecutable(path, node)) ? [] : [path]));
   if (gone !== undefined)
     return failed(alarm('would-not-start', `pacemaker needs ${gone}, which is missing or not executable`, reinstall));
@@ -92,8 +91,7 @@ const loadingFault = /\S+ => not found|version \S+ not found|undefined symbol: \
 
 async function judgeLoading(result: CommandResult, { files }: BootNode): Promise<Outcome> {
   const libraries = result.stdout.match(/(?<==> )\/\S+/g) ?? [];
-  // This makes the folders of the libraries inputs of the check.
-  await Promise.all([...new Set(libraries.map(dirname))].map(folder => files.entry(folder)));
+  await trackAsCacheInputs([...new Set(libraries.map(dirname))], files);
   const fault = loadingFault.exec(result.stdout + result.stderr)?.[0].replace(' =>', '');
   if (fault !== undefined)
     return failed(alarm('would-not-start', `a daemon of the cluster would not load: ${fault}`, reinstall));
@@ -119,7 +117,7 @@ async function checkKnetModules(folder: string, node: BootNode): Promise<Outcome
   return judgeLoading(await askOwner(['ldd', ...modules], node), node);
 }
 
-async function subdaemonPaths({ files }: BootNode): Promise<string[]> {
+async function findSubdaemonPaths({ files }: BootNode): Promise<string[]> {
   for (const folder of ['/usr/libexec/pacemaker', '/usr/lib/pacemaker']) {
     if ((await files.list(folder))?.some(name => subdaemons.includes(name)))
       return subdaemons.map(name => `${folder}/${name}`);
@@ -127,7 +125,7 @@ async function subdaemonPaths({ files }: BootNode): Promise<string[]> {
   return [];
 }
 
-/** pacemaker takes its folders back at each start, but not the files in them. */
+/** pacemaker corrects the owner of its folders at each start, but not that of the files in them. */
 export async function checkCibAccess(node: BootNode): Promise<Outcome> {
   const entry = node.services.includes(pacemaker) ? await node.files.entry(cibPath) : undefined;
   if (entry === undefined) return notApplicable;
@@ -137,8 +135,9 @@ export async function checkCibAccess(node: BootNode): Promise<Outcome> {
 
   const [user, group] = (await outputOf(['stat', '--format=%U %G', cibPath], node)).trim().split(' ');
   if (group === undefined) return cannotKnow(`stat does not report the owner of ${cibPath}`);
-  if ((user === 'hacluster' && (entry.mode & 0o600) !== 0) || (group === 'haclient' && (entry.mode & 0o060) !== 0))
-    return passed;
+  const hasUserAccess = user === 'hacluster' && (entry.mode & 0o600) !== 0;
+  const hasGroupAccess = group === 'haclient' && (entry.mode & 0o060) !== 0;
+  if (hasUserAccess || hasGroupAccess) return passed;
   const message = `pacemaker would not start, because hacluster may not write its ${basename(cibPath)}`;
   return failed(
     alarm(
@@ -152,7 +151,7 @@ export async function checkCibAccess(node: BootNode): Promise<Outcome> {
 /** A site that always joins in standby has the variable in the running pacemaker too. */
 export async function checkStartState(node: BootNode): Promise<Outcome> {
   const unit = await readUnit(node.lastDaemon, node);
-  const state = (await environmentOf(unit, node)).get('PCMK_node_start_state');
+  const state = (await readSavedUnitEnvironment(unit, node)).get('PCMK_node_start_state');
   if (state?.toLowerCase() !== 'standby' || node.config.stack.standby !== 'keep') return passed;
   // Without a running pacemaker, the check of the changed files names a new variable.
   if (!node.isClusterUp) return notApplicable;

@@ -1,5 +1,6 @@
 /** Compares the route that the kernel takes to an address with the one that the saved settings would give it. */
-import { familyOf, linksNow } from '../../kinds/ip.ts';
+import { familyOf } from '../../kinds/ip.ts';
+import { linksNow } from '../../outlook/network/current-links.ts';
 import { savedSettingsOf, type NetworkThing } from '../../outlook/network/network.ts';
 import {
   isInPrefix,
@@ -11,7 +12,7 @@ import { askOwner } from '../../outlook/owners.ts';
 import { collect } from '../node-facts.ts';
 import type { BootNode } from './boot-node.ts';
 
-export interface NextHop {
+interface NextHop {
   readonly link: string;
   readonly via: string | undefined;
 }
@@ -25,7 +26,7 @@ export function nextHopTo(address: string, node: BootNode): Promise<NextHop | un
   });
 }
 
-const lengthOf = ({ prefix }: SavedRoute): number => Number(prefix.split('/')[1]);
+const getPrefixLength = ({ prefix }: SavedRoute): number => Number(prefix.split('/')[1]);
 
 /** Only the way that is in use is known to work, so any other saved one leaves a doubt. */
 export async function routeTo(address: string, { link, via }: NextHop, node: BootNode): Promise<NetworkThing> {
@@ -33,7 +34,7 @@ export async function routeTo(address: string, { link, via }: NextHop, node: Boo
   const leadsThere = ({ prefix }: SavedRoute): boolean => isInPrefix(address, prefix);
   const saved = await savedSettingsOf(link, node);
   const isUnchanged = saved === undefined || (await isUnchangedSinceStart(saved.folders, saved.manager, node));
-  const rivals = isUnchanged ? [] : (await routesBeside(link, node)).filter(leadsThere);
+  const competingRoutes = isUnchanged ? [] : (await readRoutesOfOtherLinks(link, node)).filter(leadsThere);
   const addresses = (await linksNow(node)).find(({ name }) => name === link)?.addresses ?? [];
   const hasDynamicAddress = addresses.some(({ local, dynamic }) => dynamic && familyOf(local) === family);
   // Routers announce themselves with a link-local address.
@@ -41,16 +42,16 @@ export async function routeTo(address: string, { link, via }: NextHop, node: Boo
   const learnsRoutes = ({ dynamicFamilies, hasLease }: SavedSettings): boolean =>
     dynamicFamilies.includes(family) && (hasLease || hasDynamicAddress || isLinkLocal);
 
-  function isIn(settings: SavedSettings): boolean | undefined {
+  function isConfiguredIn(settings: SavedSettings): boolean | undefined {
     const { routes, hasOtherRoutes } = settings;
     const isLearnt = learnsRoutes(settings);
     const own = routes.filter(leadsThere);
     if (own.length === 0 && isLearnt) return true;
-    if (own.length === 0) return hasOtherRoutes || rivals.length > 0 ? undefined : false;
+    if (own.length === 0) return hasOtherRoutes || competingRoutes.length > 0 ? undefined : false;
 
-    const longest = Math.max(...own.map(lengthOf));
-    if (rivals.some(route => lengthOf(route) >= longest)) return undefined;
-    const gateways = own.filter(route => lengthOf(route) === longest).map(route => route.via);
+    const longest = Math.max(...own.map(getPrefixLength));
+    if (competingRoutes.some(route => getPrefixLength(route) >= longest)) return undefined;
+    const gateways = own.filter(route => getPrefixLength(route) === longest).map(route => route.via);
     if (isUnchanged && gateways.includes(via)) return true;
     if (gateways.some(gateway => gateway !== via)) return undefined;
     if (via === undefined || isLearnt || isLinkLocal) return true;
@@ -58,11 +59,11 @@ export async function routeTo(address: string, { link, via }: NextHop, node: Boo
     return reachesGateway ? true : undefined;
   }
 
-  return { name: `a route to ${address}${via === undefined ? '' : ` via ${via}`}`, link, isIn };
+  return { name: `a route to ${address}${via === undefined ? '' : ` via ${via}`}`, link, isConfiguredIn };
 }
 
 /** Returns the saved routes of the other interfaces that have an address. */
-async function routesBeside(link: string, node: BootNode): Promise<SavedRoute[]> {
+async function readRoutesOfOtherLinks(link: string, node: BootNode): Promise<SavedRoute[]> {
   const others = (await linksNow(node)).filter(
     ({ name, addresses }) =>
       name !== link && name !== 'lo' && addresses.some(({ local }) => !local.startsWith('fe80:')),

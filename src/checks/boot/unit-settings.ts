@@ -17,7 +17,7 @@ import { providerOf } from './shared-storage.ts';
 import { vitalServices } from './starter.ts';
 
 interface Fault {
-  readonly words: string;
+  readonly problem: string;
   /** The path at fault, if a resource could still bring it. */
   readonly path?: string;
 }
@@ -27,17 +27,17 @@ export async function checkUnitSettings(node: BootNode): Promise<Outcome> {
 }
 
 async function judgeUnit(unit: NeededUnit, node: BootNode): Promise<Outcome> {
-  if ((await faultsOf(unit, node)).length === 0) return passed;
+  if ((await findFaults(unit, node)).length === 0) return passed;
   if (!(await isNeededHere(unit, node))) return notApplicable;
 
-  // The storage may have arrived while muster asked the cluster, so only a second look counts.
-  const outcomes = await Promise.all((await faultsOf(unit, node)).map(fault => judgeFault(fault, unit, node)));
+  // The storage may have arrived while muster asked the cluster, so muster checks the files again.
+  const outcomes = await Promise.all((await findFaults(unit, node)).map(fault => judgeFault(fault, unit, node)));
   return outcomes.find(({ status }) => status === 'failed') ?? combine(outcomes);
 }
 
-async function judgeFault({ words, path }: Fault, unit: NeededUnit, node: BootNode): Promise<Outcome> {
+async function judgeFault({ problem, path }: Fault, unit: NeededUnit, node: BootNode): Promise<Outcome> {
   const { name, requiredBy, resource, effect } = unit;
-  const message = `${name}${requiredBy ? `, which ${requiredBy} requires,` : ''} would not start: ${words}`;
+  const message = `${name}${requiredBy ? `, which ${requiredBy} requires,` : ''} would not start: ${problem}`;
   const remedy = `repair that, or correct the unit: systemctl cat ${shellQuote(name)}`;
   const finding = alarm('would-not-start', message, remedy, effect);
   if (resource !== undefined) {
@@ -50,21 +50,21 @@ async function judgeFault({ words, path }: Fault, unit: NeededUnit, node: BootNo
   return node.isClusterUp ? failed(finding) : cannotKnow(message);
 }
 
-async function faultsOf(unit: NeededUnit, node: BootNode): Promise<Fault[]> {
+async function findFaults(unit: NeededUnit, node: BootNode): Promise<Fault[]> {
   const setting = (key: string) => valuesOf(unit.sections, 'Service', key);
   if (['RootDirectory', 'RootImage'].flatMap(setting).length > 0) return [];
-  const conditions = await unmetConditions(unit, node);
+  const conditions = await findFailingConditions(unit, node);
   // systemd skips such a unit, and still starts one that requires it.
-  const isSkipped = conditions.some(({ words }) => words.startsWith('Condition'));
+  const isSkipped = conditions.some(({ problem }) => problem.startsWith('Condition'));
   if (isSkipped && unit.requiredBy !== undefined && !node.services.includes(unit.name)) return [];
 
-  const faults = [...conditions, ...(await missingFiles(unit, node))];
+  const faults = [...conditions, ...(await findMissingFiles(unit, node))];
   if (setting('DynamicUser').length > 0) return faults;
   const account = await missingAccount(setting('User').at(-1), setting('Group').at(-1), node);
-  return account === undefined ? faults : [...faults, { words: account }];
+  return account === undefined ? faults : [...faults, { problem: account }];
 }
 
-function missingFiles(unit: NeededUnit, node: BootNode): Promise<Fault[]> {
+function findMissingFiles(unit: NeededUnit, node: BootNode): Promise<Fault[]> {
   const setting = (key: string) => valuesOf(unit.sections, 'Service', key);
   const programs = startCommandsOf(unit).map(([program = '']) => program);
   const makesFolders = ['StateDirectory', 'RuntimeDirectory'].flatMap(setting).length > 0;
@@ -72,10 +72,10 @@ function missingFiles(unit: NeededUnit, node: BootNode): Promise<Fault[]> {
   const paths = new Set([...programs, ...setting('EnvironmentFile'), ...folders].filter(isPlainPath));
   return collect([...paths], async (path): Promise<Fault[]> => {
     if (await isVolatile(path, node))
-      return (await isMadeByHand(path, unit, node)) ? [{ words: `a reboot removes ${path}` }] : [];
-    if ((await node.files.type(path)) === undefined) return [{ words: `${path} does not exist`, path }];
+      return (await isMadeByHand(path, unit, node)) ? [{ problem: `a reboot removes ${path}` }] : [];
+    if ((await node.files.type(path)) === undefined) return [{ problem: `${path} does not exist`, path }];
     if (programs.includes(path) && !(await isExecutable(path, node)))
-      return [{ words: `${path} is not executable`, path }];
+      return [{ problem: `${path} is not executable`, path }];
     return [];
   });
 }
@@ -87,8 +87,8 @@ async function isVolatile(path: string, node: BootNode): Promise<boolean> {
 
 /** True for a file in /run or /tmp that the unit has named only since the boot, and that nothing would make again. */
 async function isMadeByHand(path: string, { name, paths }: NeededUnit, node: BootNode): Promise<boolean> {
-  const bootEnd = wallTimeOf((await node.unit('multi-user.target')).activeEnterAt, node.ports.clock);
-  const isNew = async (file: string) => ((await node.files.entry(file))?.changedAt ?? 0) > bootEnd;
+  const multiUserReachedAt = wallTimeOf((await node.unit('multi-user.target')).activeEnterAt, node.ports.clock);
+  const isNew = async (file: string) => ((await node.files.entry(file))?.changedAt ?? 0) > multiUserReachedAt;
   const edits = await Promise.all(paths.filter(file => file.startsWith('/etc/')).map(isNew));
   return edits.includes(true) && (await isNew(path)) && (await pathOutlook(path, node, name)).is === 'lost';
 }
@@ -108,7 +108,7 @@ export async function missingAccount(
   return undefined;
 }
 
-function unmetConditions({ sections }: NeededUnit, node: BootNode): Promise<Fault[]> {
+function findFailingConditions({ sections }: NeededUnit, node: BootNode): Promise<Fault[]> {
   const all = settingsIn(sections, 'Unit').filter(([key]) => /^(Condition|Assert)/.test(key));
   // An empty value clears all earlier conditions.
   return collect(
@@ -117,10 +117,10 @@ function unmetConditions({ sections }: NeededUnit, node: BootNode): Promise<Faul
       const path = value.replace(/^!/, '');
       if (!/Path|File|Directory/.test(key) || !isPlainPath(path) || (await isVolatile(path, node))) return [];
       const exists = (await node.files.type(path)) !== undefined;
-      const words = `${key}=${value} is not met`;
-      if (path === value) return exists ? [] : [{ words, path }];
+      const problem = `${key}=${value} is not met`;
+      if (path === value) return exists ? [] : [{ problem, path }];
       if (!exists || !key.endsWith('PathExists')) return [];
-      return (await providerOf(path, node)) ? [] : [{ words }];
+      return (await providerOf(path, node)) ? [] : [{ problem }];
     },
   );
 }
