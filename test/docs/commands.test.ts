@@ -59,12 +59,13 @@ describe('docs/commands.md', () => {
     expect(withExitStatuses(page)).toBe(page);
   });
 
-  test('shows what the program prints', async () => {
-    const { check, status, up } = await sampleOutputs();
+  test('shows what the program prints, and so does docs/report.md', async () => {
+    const { check, plan, status, up } = await sampleOutputs();
     const shown = (verb: string) => blocks(section(page, verb)).map(({ text }) => text);
     expect(shown('check')).toEqual([`# muster check\n${check}`]);
     expect(shown('status')).toEqual([`# muster status\n${status}`, `# muster status --cluster\n${sampleOverview}`]);
-    expect(shown('up')).toEqual([`# muster up\n${up}`]);
+    expect(shown('plan')).toEqual([plan.slice(plan.indexOf('Wait for all'))]);
+    expect(blocks(read('docs/report.md'))[0]?.text).toBe(`# muster up\n${up}`);
   });
 
   test('shows what report --list prints', () => {
@@ -93,7 +94,7 @@ describe('docs/report.md', () => {
     'names the keys of %s',
     (schema, keys) => {
       const row = other.split('\n').find(line => line.includes(`\`${schema}\``)) ?? '';
-      for (const key of Object.keys(keys).filter(one => /^\w+$/.test(one) && one !== 'schema'))
+      for (const key of Object.keys(keys).filter(name => /^\w+$/.test(name) && name !== 'schema'))
         expect(row).toContain(`\`${key}\``);
     },
   );

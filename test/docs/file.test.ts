@@ -30,3 +30,14 @@ describe('docs/file.md', () => {
     expect(readConfig([{ file: 'docs', text: example }]).config?.prerequisites).toHaveLength(5);
   });
 });
+
+describe('docs/boot.md', () => {
+  it('shows a valid file with the default time limits', () => {
+    const example = /```yaml\n(.*?)```/s.exec(readFileSync(`${root}/docs/boot.md`, 'utf8'))?.[1] ?? '';
+    const defaults = readConfig([{ file: 'docs', text: 'version: 1' }]).config;
+    expect(readConfig([{ file: 'docs', text: example }]).config).toMatchObject({
+      bootWait: defaults?.bootWait,
+      deadline: defaults?.deadline,
+    });
+  });
+});

@@ -27,7 +27,7 @@ export function sampleNode(sanAfter: number, daemons: NodeOptions['daemons'] = {
 }
 
 /** What each verb prints on it. */
-export async function sampleOutputs(): Promise<Readonly<Record<'check' | 'status' | 'up', string>>> {
+export async function sampleOutputs(): Promise<Readonly<Record<'check' | 'plan' | 'status' | 'up', string>>> {
   const enabled = { unitFileState: 'enabled' };
   const sample = sampleNode(9000, { corosync: enabled, pacemaker: enabled, pcsd: enabled });
   const running = await sample.begin('up');
@@ -38,5 +38,6 @@ export async function sampleOutputs(): Promise<Readonly<Record<'check' | 'status
 
   // The sample has no gate, so its report would warn of the enabled daemons.
   const up = await sampleNode(9000).run('up');
-  return { check: check.out, status: status.out, up: up.out };
+  const plan = await sampleNode(9000).run('plan');
+  return { check: check.out, plan: plan.out, status: status.out, up: up.out };
 }
