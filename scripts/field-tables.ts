@@ -84,8 +84,8 @@ function valuesOf(field: JsonSchema): string {
 
 function meaningOf(field: JsonSchema): string {
   const meanings = (field['enumDescriptions'] ?? []) as string[];
-  const each = meanings.map((meaning, index) => `\`${text((field['enum'] as unknown[])[index])}\`: ${meaning}`);
-  return cell([text(field['description']), ...each].join('; '));
+  const choices = meanings.map((meaning, index) => `\`${text((field['enum'] as unknown[])[index])}\`: ${meaning}`);
+  return cell([text(field['description']), ...choices].join('; '));
 }
 
 function defaultOf(field: JsonSchema): string {

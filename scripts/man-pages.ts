@@ -10,13 +10,13 @@ mkdirSync(folder, { recursive: true });
 writeFileSync(`${folder}/muster.8`, musterPage(version, dateOf(version)));
 writeFileSync(`${folder}/muster.yaml.5`, filePage(version, dateOf(version)));
 
-/** That of the release, or of whoever builds a package; of what is not released yet, today. */
+/** Returns the date of SOURCE_DATE_EPOCH, or else that of the release. An unreleased version gets today's date. */
 function dateOf(release: string): string {
   const epoch = process.env['SOURCE_DATE_EPOCH'];
   if (epoch !== undefined && /^\d{1,11}$/.test(epoch)) return dayOf(new Date(Number(epoch) * 1000));
   const changes = readFileSync(new URL('CHANGELOG.md', root), 'utf8');
-  const line = changes.split('\n').find(each => each.startsWith(`## [${release}]`));
-  return /\d{4}-\d\d-\d\d/.exec(line ?? '')?.[0] ?? dayOf(new Date());
+  const heading = changes.split('\n').find(line => line.startsWith(`## [${release}]`));
+  return /\d{4}-\d\d-\d\d/.exec(heading ?? '')?.[0] ?? dayOf(new Date());
 }
 
 function dayOf(moment: Date): string {

@@ -13,7 +13,7 @@ export function messagesPage(): string {
   const sectionOf = (entry: CodeEntry): string[] => {
     const same = byCode.get(entry.code) ?? [];
     if (same[0] !== entry) return [];
-    return [`### ${entry.code}`, ...same.flatMap(one => paragraphsOf(one, same.length > 1))];
+    return [`### ${entry.code}`, ...same.flatMap(variant => paragraphsOf(variant, same.length > 1))];
   };
   const groups = all.map(({ title, intro, entries }) =>
     [`## ${title}`, intro, ...entries.flatMap(sectionOf)].join('\n\n'),

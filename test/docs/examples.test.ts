@@ -34,7 +34,7 @@ describe('the examples on a node that has what they name', () => {
   it.each(sites)('%s: plan shows every prerequisite and every service', async name => {
     const config = configOf(name);
     const { out } = await siteOf(name).run('plan');
-    for (const each of config.prerequisites) expect(out).toContain(each.name);
+    for (const prerequisite of config.prerequisites) expect(out).toContain(prerequisite.name);
     for (const { unit } of config.services) expect(out).toContain(unit.replace('.service', ''));
   });
 });
@@ -45,7 +45,7 @@ function configOf(name: string): Config {
   return config;
 }
 
-/** Set up as the comments of the files ask for: the stop order is written, the first one up waits for all. */
+/** Returns a node that is set up as the example's comments ask: it has the stop order and `wait_for_all`. */
 function siteOf(name: string): CliNode {
   const config = configOf(name);
   const needed = new Set(prerequisiteUnits(config).map(({ unit }) => unit));
@@ -63,7 +63,7 @@ function siteOf(name: string): CliNode {
   });
   const { files } = site.world.host;
   const device = services.has('corosync-qdevice.service') ? '  device {\n    model: net\n  }\n' : '';
-  // Who asks for quorum does not wait for all, and has told Pacemaker to wait as long as this node may.
+  // `requireQuorum` is not meant for a cluster with `wait_for_all`.
   const waits = config.stack.requireQuorum ? '' : `  wait_for_all: 1\n${device}`;
   const conf = `quorum {\n  provider: corosync_votequorum\n${waits}}\n`;
   files.put('/etc/corosync/corosync.conf', { text: conf });

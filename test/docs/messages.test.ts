@@ -20,7 +20,7 @@ test('every message is expected by a test', () => {
   /** By its code, or by the longest part of its words that is the same each time. */
   const isExpected = (code: MessageCode) => {
     const parts = messages[code].words.split(/\{\w+\}|[:;,()]/).map(part => part.trim());
-    const longest = parts.reduce((one, other) => (other.length > one.length ? other : one));
+    const longest = parts.reduce((best, part) => (part.length > best.length ? part : best));
     return new RegExp(`\\b${code}: |'${code}'`).test(texts) || (longest.length > 15 && texts.includes(longest));
   };
   const codes = Object.keys(messages) as MessageCode[];

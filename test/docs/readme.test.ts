@@ -17,7 +17,7 @@ describe('README.md', () => {
     for (const { text } of files) expect(readConfig([{ file: 'README.md', text }]).diagnostics).toBeUndefined();
   });
 
-  test('calls nothing missing that is there', () => {
+  test('lists no existing kind or verb among the limits', () => {
     const missing = section(readme, 'Limits');
     for (const name of [...Object.keys(kinds), ...verbs]) expect(missing).not.toContain(`\`${name}\``);
   });

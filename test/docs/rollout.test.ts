@@ -18,11 +18,11 @@ describe('the variables of the Ansible role', () => {
     expect(Object.fromEntries(Object.entries(options).map(([name, option]) => [name, option.default]))).toEqual(
       defaults,
     );
-    const told = rows(read(`${role}/README.md`)).filter(([name]) => name?.startsWith('muster_'));
-    expect(told.map(([name]) => name).toSorted()).toEqual(Object.keys(defaults).toSorted());
+    const documented = rows(read(`${role}/README.md`)).filter(([name]) => name?.startsWith('muster_'));
+    expect(documented.map(([name]) => name).toSorted()).toEqual(Object.keys(defaults).toSorted());
     const inWords = (value: unknown) =>
       typeof value === 'object' || value === '' ? 'none' : JSON.stringify(value).replaceAll('"', '');
-    for (const [name = '', value] of told) expect([name, value]).toEqual([name, inWords(defaults[name])]);
+    for (const [name = '', value] of documented) expect([name, value]).toEqual([name, inWords(defaults[name])]);
   });
 
   it('name the command where the package has it', () => {

@@ -34,7 +34,7 @@ describe('no text of the product', () => {
   });
 });
 
-const told: (readonly [code: string, text: string])[] = [
+const phrases: (readonly [code: string, text: string])[] = [
   ...Object.entries(messages).map(([code, { words }]) => [code, words] as const),
   ...catalogue.flatMap(({ code, message, effect, remedy }) =>
     [message, effect, remedy].map(text => [code, text] as const),
@@ -42,7 +42,7 @@ const told: (readonly [code: string, text: string])[] = [
   ...Object.entries(outcomeMeaning),
 ];
 
-test.each(told)('%s: %s', (code, text) => {
+test.each(phrases)('%s: %s', (code, text) => {
   expect(code).toMatch(/^[a-z]+(-[a-z]+){0,3}$/);
   expect(text).not.toMatch(/\n|\.$|^\s|\s$| {2}|^(?:error|failed|failure|cannot|unable)\b/i);
 });
