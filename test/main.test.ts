@@ -10,7 +10,7 @@ function packagesLoadedWith(module: URL, seen = new Set<string>()): Set<string> 
   for (const [, name = ''] of readFileSync(module, 'utf8').matchAll(/^import (?!type ).*from '([^']+)';$/gm)) {
     const next = new URL(name, module);
     if (!name.startsWith('.')) packages.add(name);
-    else if (!seen.has(next.href)) for (const each of packagesLoadedWith(next, seen)) packages.add(each);
+    else if (!seen.has(next.href)) for (const packageName of packagesLoadedWith(next, seen)) packages.add(packageName);
   }
   return packages;
 }

@@ -55,6 +55,8 @@ export async function leaveToAdministrator(
   ports: Ports,
 ): Promise<void> {
   if (caller.atBoot || !needsSomebody.has(outcome)) return;
-  const hasStarted = report.services.some(one => clusterDaemons.includes(one.unit) && one.attempts.length > 0);
+  const hasStarted = report.services.some(
+    service => clusterDaemons.includes(service.unit) && service.attempts.length > 0,
+  );
   if (hasStarted) await endBootRun(ports).catch(logErrorAndUse(false));
 }

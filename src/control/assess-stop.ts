@@ -77,8 +77,8 @@ export function unaccepted(losses: readonly Loss[], mayStop: readonly string[]):
 
 /** Names every lost resource, because a short list could hide the one that matters. */
 export function asObjection(losses: readonly Loss[]): Objection {
-  const idsOf = (wanted: Loss['effect']) => losses.filter(({ effect }) => effect === wanted).map(one => one.resource);
-  const distinct = (key: 'reason' | 'remedy') => [...new Set(losses.map(one => one[key]))].filter(Boolean);
+  const idsOf = (wanted: Loss['effect']) => losses.filter(({ effect }) => effect === wanted).map(loss => loss.resource);
+  const distinct = (key: 'reason' | 'remedy') => [...new Set(losses.map(loss => loss[key]))].filter(Boolean);
   const demoted = idsOf('loses-primary');
   const message = clauses(
     demoted.length > 0 ? `${joinNames(demoted)} would have no primary` : '',

@@ -28,7 +28,9 @@ export function attemptAfter(state: StateDocument | undefined, caller: Operator)
   if (exitCode !== restartStatus && outcome !== null) return undefined;
 
   const sinceItBegan = caller.host.clock.now() - (state.writtenAtMs - durationMs);
-  const lost = prerequisites.filter(one => one.state === outcome && one.required).map(({ name }) => name);
+  const lost = prerequisites
+    .filter(prerequisite => prerequisite.state === outcome && prerequisite.required)
+    .map(({ name }) => name);
   const last = (outcome ?? 'killed') + (lost.length > 0 ? `: ${joinNames(lost, 3)}` : '');
   return { number: (attempt?.number ?? 1) + 1, triedMs: Math.max(0, (attempt?.triedMs ?? 0) + sinceItBegan), last };
 }
@@ -55,7 +57,9 @@ export async function bootBefore(
   if (facts.activeEnterAt > writtenAtMs)
     return { ...(until(facts.activeEnterAt) ?? boot), isOver: true, endedBy: startedWithoutMuster };
 
-  const hasJoined = report.services.some(one => one.unit === unit && (one.state === 'ready' || one.state === 'active'));
+  const hasJoined = report.services.some(
+    service => service.unit === unit && (service.state === 'ready' || service.state === 'active'),
+  );
   return hasJoined ? { ...(until(writtenAtMs) ?? boot), isOver: true } : boot;
 }
 

@@ -44,8 +44,10 @@ export async function findCurrentRun(caller: Operator): Promise<{ report: Report
  * is already met.
  */
 export function chooseSkips(caller: Operator, report: Report, names: readonly string[]): string[] {
-  const settled = report.prerequisites.filter(one => names.includes(one.name) && !isOpen(one));
-  for (const one of settled) caller.notice('nothing-to-skip', { why: settledText(one) });
+  const settled = report.prerequisites.filter(
+    prerequisite => names.includes(prerequisite.name) && !isOpen(prerequisite),
+  );
+  for (const prerequisite of settled) caller.notice('nothing-to-skip', { why: settledText(prerequisite) });
   return leftToSkip(report, names);
 }
 
@@ -59,11 +61,13 @@ function isOpen({ state, required }: ReportedPrerequisite): boolean {
  * started and no later service waits for that prerequisite.
  */
 function leftToSkip({ prerequisites, gateMs, events }: Report, names: readonly string[]): string[] {
-  const open = prerequisites.filter(one => names.includes(one.name) && isOpen(one));
+  const open = prerequisites.filter(prerequisite => names.includes(prerequisite.name) && isOpen(prerequisite));
 
   const last = events.findLast(({ type }) => type === 'service-waiting' || type === 'service-requested');
   const awaited = last?.type === 'service-waiting' ? last.prerequisites : [];
-  const late = open.filter(one => gateMs !== null && one.requiredBy.length === 0 && !awaited.includes(one.name));
+  const late = open.filter(
+    prerequisite => gateMs !== null && prerequisite.requiredBy.length === 0 && !awaited.includes(prerequisite.name),
+  );
   if (late.length > 0) throw new UserError('skip-too-late', { names: joinNames(late.map(({ name }) => name)) });
   return open.map(({ name }) => name);
 }

@@ -144,7 +144,7 @@ function printLosses(caller: Operator, losses: readonly Loss[]): void {
 async function surveyServices(services: Services, ports: Ports): Promise<Survey> {
   const units = services.map(({ unit }) => unit);
   const states = await ports.systemd.list(units);
-  const stuck = (await Promise.all(states.map(state => asStuck(state, ports)))).find(each => each !== undefined);
+  const stuck = (await Promise.all(states.map(state => asStuck(state, ports)))).find(service => service !== undefined);
   const running = states.filter(state => !isDown(state)).map(({ name }) => name);
   return { units, states, running, stuck, isAllDown: running.length === 0 && !stuck };
 }

@@ -198,7 +198,7 @@ export function* simplerScenarios(scenario: Scenario): Generator<Scenario> {
   }
   for (const mishap of mishaps)
     for (const simpler of simplerMishaps(mishap))
-      yield compose(mishaps.map(each => (each === mishap ? simpler : each)));
+      yield compose(mishaps.map(other => (other === mishap ? simpler : other)));
 }
 
 /** One thing that goes wrong in a scenario, or otherwise differs from the default. */
@@ -226,12 +226,12 @@ function compose(mishaps: readonly Mishap[]): Scenario {
   const scenario = Object.assign(
     {},
     fairWeather,
-    ...mishaps.map(each => (each.of === 'node' ? each.what : {})),
+    ...mishaps.map(fault => (fault.of === 'node' ? fault.what : {})),
   ) as Scenario;
   return {
     ...scenario,
-    prerequisites: new Map(mishaps.flatMap(each => (each.of === 'prerequisite' ? [[each.name, each.course]] : []))),
-    services: new Map(mishaps.flatMap(each => (each.of === 'service' ? [[each.unit, each.course]] : []))),
+    prerequisites: new Map(mishaps.flatMap(fault => (fault.of === 'prerequisite' ? [[fault.name, fault.course]] : []))),
+    services: new Map(mishaps.flatMap(fault => (fault.of === 'service' ? [[fault.unit, fault.course]] : []))),
   };
 }
 

@@ -106,9 +106,9 @@ function scenarioFrom(fields: ScenarioFields, resolve: NameResolver): Scenario {
   const { prerequisites = {}, services = {}, cluster = {}, bus } = fields;
   return {
     prerequisites: new Map(
-      Object.entries(prerequisites).flatMap(([word, given]) => resolve(word).map(name => [name, courseFrom(given)])),
+      Object.entries(prerequisites).flatMap(([word, field]) => resolve(word).map(name => [name, courseFrom(field)])),
     ),
-    services: new Map(Object.entries(services).map(([name, given]) => [completeUnitName(name), serviceFrom(given)])),
+    services: new Map(Object.entries(services).map(([name, field]) => [completeUnitName(name), serviceFrom(field)])),
     cluster: {
       quorate: cluster.quorate ?? usualCluster.quorate,
       waitForAll: cluster.waitForAll ?? usualCluster.waitForAll,
@@ -126,10 +126,10 @@ function scenarioFrom(fields: ScenarioFields, resolve: NameResolver): Scenario {
 type GivenCourse = NonNullable<ScenarioFields['prerequisites']>[string];
 type GivenService = NonNullable<ScenarioFields['services']>[string];
 
-function courseFrom(given: GivenCourse): Course {
-  if (given === 'never') return [];
-  if (typeof given === 'number') return [{ at: given, met: true }];
-  return given.map(turn => {
+function courseFrom(field: GivenCourse): Course {
+  if (field === 'never') return [];
+  if (typeof field === 'number') return [{ at: field, met: true }];
+  return field.map(turn => {
     if ('fails' in turn) return { at: turn.fails, met: false, fails: true };
     return 'met' in turn ? { at: turn.met, met: true } : { at: turn.lost, met: false };
   });
@@ -145,8 +145,8 @@ function serviceFrom({ fails = 0, takes, ready, dies }: GivenService): ServiceCo
   };
 }
 
-function timeFrom(given: Milliseconds | 'never'): Milliseconds {
-  return given === 'never' ? Infinity : given;
+function timeFrom(field: Milliseconds | 'never'): Milliseconds {
+  return field === 'never' ? Infinity : field;
 }
 
 /**
@@ -201,8 +201,8 @@ function writeService({ fails, takes, ready, dies }: ServiceCourse): string {
     ready !== undefined && `ready: ${writeTime(ready)}`,
     dies !== undefined && `dies: ${writeTime(dies)}`,
   ];
-  const given = fields.filter(field => field !== false);
-  return given.length === 0 ? '{}' : `{ ${given.join(', ')} }`;
+  const present = fields.filter(field => field !== false);
+  return present.length === 0 ? '{}' : `{ ${present.join(', ')} }`;
 }
 
 function writeTime(time: Milliseconds): string {

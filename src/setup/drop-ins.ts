@@ -91,7 +91,7 @@ function inSection(section: string, key: string, values: readonly string[]): str
  */
 async function servicesToGate(node: NodeFacts): Promise<string[]> {
   const others = node.config.services.filter(
-    one => !one.evenIfHeld && ![...clusterDaemons, qdevice].includes(one.unit),
+    service => !service.evenIfHeld && ![...clusterDaemons, qdevice].includes(service.unit),
   );
   return collect(others, async ({ unit }) => {
     const isAfterBasic = (await node.unit(unit)).after.includes('basic.target');
@@ -132,7 +132,7 @@ async function unitsBehind(
 ): Promise<readonly string[]> {
   const others = [...planned.keys()].filter(unit => !firsts.includes(unit));
   const ways = await waysFrom(firsts, others, node);
-  const found = others.filter(unit => ways.has(unit) || planned.get(unit)?.some(one => firsts.includes(one)));
+  const found = others.filter(unit => ways.has(unit) || planned.get(unit)?.some(earlier => firsts.includes(earlier)));
   return found.length === 0 ? firsts : unitsBehind([...firsts, ...found], planned, node);
 }
 
@@ -151,7 +151,7 @@ export async function dropInSteps(dropIns: readonly DropIn[], files: Files): Pro
   const folders = ((await files.list(byHand.unitFolder)) ?? []).filter(name => name.endsWith('.d'));
   const others = folders
     .map(name => name.slice(0, -'.d'.length))
-    .filter(unit => !wanted.some(one => one.unit === unit));
+    .filter(unit => !wanted.some(dropIn => dropIn.unit === unit));
   const removing = await collect(others, async (unit): Promise<Step[]> => {
     const path = generatedDropIn(unit);
     if (!(await files.read(path))?.startsWith(head)) return [];

@@ -113,7 +113,7 @@ export async function planUndoing(
   const unlink = async () => {
     await files.syncFolder(bootLink(''));
     // Also remove the boot link of the old target itself, which `muster uninstall` 0.1.0 may have created.
-    for (const link of [...linked.map(one => one.link), bootLink(earlierStartsTarget)]) await files.remove(link);
+    for (const link of [...linked.map(entry => entry.link), bootLink(earlierStartsTarget)]) await files.remove(link);
     await files.removeFolder(linkFolder);
     await files.remove(targetPath);
   };
@@ -189,11 +189,11 @@ export async function onlyStartsDaemon(unit: string, files: Files): Promise<bool
   if (name === undefined) return false;
 
   const names = [...new Set([unit, unit.replace(/@.*\./, '@.')])];
-  const paths = names.flatMap(one => unitFolders.map(folder => `${folder}/${one}`));
+  const paths = names.flatMap(fileName => unitFolders.map(folder => `${folder}/${fileName}`));
   const unitFile = (await Promise.all(paths.map(path => files.read(path)))).find(text => text !== undefined);
   const dropIns = await collect(paths, path => dropInTexts(`${path}.d`, files));
   const named = [unitFile, ...dropIns].join('\n').match(/(?<=^\s*(?:Unit|Service)\s*=[ \t]*)\S+/gm);
-  return (named ?? [`${name}.service`]).some(one => clusterDaemons.includes(one));
+  return (named ?? [`${name}.service`]).some(triggered => clusterDaemons.includes(triggered));
 }
 
 async function dropInTexts(folder: string, files: Files): Promise<string[]> {

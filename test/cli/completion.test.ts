@@ -49,22 +49,22 @@ services: [corosync, pacemaker, { unit: 'foo\\x2dbar', ready: { path: /x } }]
   });
 
   test('are the boots of which a run is kept, and all to compare with', async () => {
-    const one = node({ file });
-    await one.run('up', '--dry-run');
-    expect((await one.run('completion', '--names', 'comparisons')).out).toBe('all\n');
-    one.world.host.files.put('/nas');
-    await one.run('up', '--without', 'nas');
-    expect((await one.run('completion', '--names', 'boots')).out).toBe('0\n');
-    expect((await one.run('completion', '--names', 'comparisons')).out).toBe('all\n0\n');
+    const testNode = node({ file });
+    await testNode.run('up', '--dry-run');
+    expect((await testNode.run('completion', '--names', 'comparisons')).out).toBe('all\n');
+    testNode.world.host.files.put('/nas');
+    await testNode.run('up', '--without', 'nas');
+    expect((await testNode.run('completion', '--names', 'boots')).out).toBe('0\n');
+    expect((await testNode.run('completion', '--names', 'comparisons')).out).toBe('all\n0\n');
   });
 
   test('are none where the file does not answer', async () => {
-    const one = node({ file });
+    const testNode = node({ file });
     const never = new Promise<never>(() => undefined);
-    Object.assign(one.world.host.files, { read: () => never });
-    const asked = await one.run('completion', '--names', 'prerequisites');
+    Object.assign(testNode.world.host.files, { read: () => never });
+    const asked = await testNode.run('completion', '--names', 'prerequisites');
     expect(asked).toEqual({ code: 0, out: '', err: '' });
-    expect(one.world.host.clock.now()).toBeLessThanOrEqual(2000);
+    expect(testNode.world.host.clock.now()).toBeLessThanOrEqual(2000);
   });
 });
 

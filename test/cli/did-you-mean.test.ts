@@ -142,12 +142,12 @@ describe('wrong usage is told in words, with what was meant, and ends with 2', (
     ],
     ['a prerequisite among good ones', ['check', 'ready', 'dat'], 'muster: unknown-name: no such prerequisite: dat ('],
   ])('%s', async (_, argv, says) => {
-    const one = node();
-    const { code, out, err } = await one.run(...argv);
+    const testNode = node();
+    const { code, out, err } = await testNode.run(...argv);
     expect([code, out]).toEqual([2, '']);
     expect(err.startsWith(says)).toBe(true);
     expect(err.split('\n')).toHaveLength(2);
-    expect([one.requests(), one.connections.open, one.stores.names()]).toEqual([[], 0, []]);
+    expect([testNode.requests(), testNode.connections.open, testNode.stores.names()]).toEqual([[], 0, []]);
   });
 
   test('what commander says in words that are not known here keeps them', () => {
@@ -176,11 +176,11 @@ describe('somebody who is not root', () => {
     [['install'], /^muster: needs-root: muster install changes what systemd starts at boot: run it as root/],
     [['uninstall'], /^muster: needs-root: muster uninstall changes what systemd starts at boot: run it as root/],
   ])('cannot %j, and reads why', async (argv, says) => {
-    const one = node({ system: { userId: 1000 } });
-    const { code, out, err } = await one.run(...argv);
+    const testNode = node({ system: { userId: 1000 } });
+    const { code, out, err } = await testNode.run(...argv);
     expect([code, out]).toEqual([2, '']);
     expect(err).toMatch(says);
-    expect([one.requests(), one.connections.made, one.locks.size]).toEqual([[], 0, 0]);
+    expect([testNode.requests(), testNode.connections.made, testNode.locks.size]).toEqual([[], 0, 0]);
   });
 
   test.each([[['check']], [['plan']], [['status']], [['up', '--dry-run']], [['up', '--user']]])(
@@ -195,9 +195,9 @@ describe('when systemd does not answer', () => {
   test.each([['up'], ['up --dry-run'], ['down'], ['check']])(
     '%s says so within 5 s, and ends with 1',
     async command => {
-      const one = node({ file: 'version: 1\nprerequisites: { data: { mount: /srv/data } }\n' });
-      one.world.systemd.loseBus();
-      const { code, out, err } = await one.run(...command.split(' '));
+      const testNode = node({ file: 'version: 1\nprerequisites: { data: { mount: /srv/data } }\n' });
+      testNode.world.systemd.loseBus();
+      const { code, out, err } = await testNode.run(...command.split(' '));
       if (command === 'check') expect(out).toMatch(/unknown +data /);
       else
         expect([out, err]).toEqual([
@@ -207,24 +207,29 @@ describe('when systemd does not answer', () => {
           ),
         ]);
       expect(code).toBe(1);
-      expect(one.world.host.clock.now()).toBeLessThanOrEqual(10_000);
-      expect([one.requests(), one.stores.names(), one.locks.size, one.connections.open]).toEqual([[], [], 0, 0]);
+      expect(testNode.world.host.clock.now()).toBeLessThanOrEqual(10_000);
+      expect([testNode.requests(), testNode.stores.names(), testNode.locks.size, testNode.connections.open]).toEqual([
+        [],
+        [],
+        0,
+        0,
+      ]);
     },
   );
 
   test('plan shows the order and what it could not see', async () => {
-    const one = node();
-    one.world.systemd.loseBus();
-    const { code, out, err } = await one.run('plan');
+    const testNode = node();
+    testNode.world.systemd.loseBus();
+    const { code, out, err } = await testNode.run('plan');
     expect([code, err]).toEqual([0, '']);
     expect(out).toMatch(/corosync\.service.*not-visible: .*systemd\s+cannot\s+be\s+reached/s);
-    expect(one.world.host.clock.now()).toBeLessThanOrEqual(10_000);
+    expect(testNode.world.host.clock.now()).toBeLessThanOrEqual(10_000);
   });
 
   test('plan --fix writes nothing, since it cannot know whether that would make a circle', async () => {
-    const one = node({ file: 'version: 1\nprerequisites: { data: { mount: /srv/data } }\n' });
-    one.world.systemd.loseBus();
-    const { code, err } = await one.run('plan', '--fix');
+    const testNode = node({ file: 'version: 1\nprerequisites: { data: { mount: /srv/data } }\n' });
+    testNode.world.systemd.loseBus();
+    const { code, err } = await testNode.run('plan', '--fix');
     expect(code).toBe(1);
     expect(err).toMatch(/^muster: bus-silent: systemd cannot be reached for .*\n$/);
   });
@@ -237,10 +242,10 @@ describe('when systemd does not answer', () => {
       pid: 1,
       version: '1',
     } as const;
-    const one = node({ system: { identity: () => identity } });
-    one.world.systemd.loseBus();
-    one.world.host.clock.schedule(10_000, () => one.world.systemd.restoreBus());
-    expect((await one.run('up')).code).toBe(0);
+    const testNode = node({ system: { identity: () => identity } });
+    testNode.world.systemd.loseBus();
+    testNode.world.host.clock.schedule(10_000, () => testNode.world.systemd.restoreBus());
+    expect((await testNode.run('up')).code).toBe(0);
   });
 
   test('where it cannot even be known where the bus is, no verb shows a stack trace', async () => {

@@ -15,9 +15,9 @@ const asDocument = async (...codes: string[]) =>
 
 describe('muster explain', () => {
   test('shows the cause of a message and what to do, in 80 columns and without root, systemd or a file', async () => {
-    const one = node({ file: undefined, system: { userId: 1000 } });
-    const { code, out, err } = await one.run('explain', 'needs-root');
-    expect([code, err, one.connections.made]).toEqual([0, '', 0]);
+    const testNode = node({ file: undefined, system: { userId: 1000 } });
+    const { code, out, err } = await testNode.run('explain', 'needs-root');
+    expect([code, err, testNode.connections.made]).toEqual([0, '', 0]);
     expect(out).toMatch(/^needs-root \(message, exit status 2\)\n\n {2}WHAT: .*\n\n {2}Cause: .*\n\n {2}To do: /s);
     expect(out.split('\n').filter(line => line.length > 80)).toEqual([]);
   });

@@ -9,17 +9,17 @@ function abandon({ world }: Node): void {
 }
 
 function nodeWithLockspace(options: NodeOptions = {}): Node {
-  const one = node(options);
-  abandon(one);
-  return one;
+  const testNode = node(options);
+  abandon(testNode);
+  return testNode;
 }
 
 test.each([[['up']], [['up', '--recover', '--yes']], [['release']]])(
   'muster %j starts nothing, and says to reboot',
   async argv => {
-    const one = nodeWithLockspace();
-    const { code, err } = await one.run(...argv);
-    expect([code, one.requests()]).toEqual([1, []]);
+    const testNode = nodeWithLockspace();
+    const { code, err } = await testNode.run(...argv);
+    expect([code, testNode.requests()]).toEqual([1, []]);
     expect(err).toMatch(/^muster: needs-reboot: .*\(spool\).*systemctl reboot/);
   },
 );
@@ -28,20 +28,20 @@ test.each<[string, NodeOptions]>([
   ['down', {}],
   ['left with corosync alone', { daemons: { corosync: { initially: 'active' } } }],
 ])('status has no other advice for a node that is %s', async (_, options) => {
-  const one = nodeWithLockspace(options);
+  const testNode = nodeWithLockspace(options);
   for (const format of ['text', 'json']) {
-    const { out } = await one.run('status', '--format', format);
+    const { out } = await testNode.run('status', '--format', format);
     expect(out).toContain('reboot this node');
     expect(out).not.toContain('muster up');
   }
-  expect((await one.run('status', '--check')).code).toBe(2);
+  expect((await testNode.run('status', '--check')).code).toBe(2);
 });
 
 test('a run whose failure has left one tries no second attempt of the stack, and says to reboot', async () => {
   const file = 'version: 1\nstack: { attempts: 2 }\nservices: [corosync, { unit: pacemaker, attempts: 1 }]\n';
-  const one = node({ file, daemons: { pacemaker: { starts: [{ takes: 2000, ends: { exitStatus: 1 } }] } } });
-  one.world.host.clock.schedule(1000, () => abandon(one));
-  const report = JSON.parse((await one.run('up', '--format', 'json')).out) as { advice: string };
+  const testNode = node({ file, daemons: { pacemaker: { starts: [{ takes: 2000, ends: { exitStatus: 1 } }] } } });
+  testNode.world.host.clock.schedule(1000, () => abandon(testNode));
+  const report = JSON.parse((await testNode.run('up', '--format', 'json')).out) as { advice: string };
   expect(report.advice).toMatch(/^reboot this node.*--force$/);
-  expect(one.requests().filter(request => request.startsWith('start pacemaker'))).toHaveLength(1);
+  expect(testNode.requests().filter(request => request.startsWith('start pacemaker'))).toHaveLength(1);
 });

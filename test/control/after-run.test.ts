@@ -3,14 +3,14 @@ import { bootId, node, type NodeOptions } from '../cli/support/node.ts';
 
 async function toldAtBoot(options: NodeOptions) {
   const lines: string[] = [];
-  const one = node({
+  const testNode = node({
     ...options,
     system: {
       tellConsole: line => Promise.resolve(void lines.push(line)),
       identity: () => ({ host: 'n1', bootId, trigger: 'boot', pid: 401, version: '0.1.0' }),
     },
   });
-  await one.run('up');
+  await testNode.run('up');
   return lines;
 }
 

@@ -11,47 +11,47 @@ const file = 'version: 1\ndeadline: 30s\nprerequisites: { san: { tcp: "10.9.0.1:
 function booting(trigger: 'boot' | 'manual' = 'boot', more: Partial<System> = {}) {
   const identity: System['identity'] = () => ({ host: 'n1', bootId, trigger, pid: 401, version: '0.1.0' });
   const options: NodeOptions = { file, system: { identity, ...more }, console: { errIsJournal: true } };
-  const one = node(options);
-  one.world.host.network.set('10.9.0.1:3260', 'refused');
-  return one;
+  const testNode = node(options);
+  testNode.world.host.network.set('10.9.0.1:3260', 'refused');
+  return testNode;
 }
 
 test('a late run at boot says that it tries again by itself, and the next which attempt it is', async () => {
   const told: string[] = [];
-  const one = booting('boot', { notify: ([status = '']) => Promise.resolve(void told.push(status)) });
-  const first = await one.run('up');
+  const testNode = booting('boot', { notify: ([status = '']) => Promise.resolve(void told.push(status)) });
+  const first = await testNode.run('up');
   expect(first.code).toBe(124);
   expect(first.err).not.toContain('attempt');
   expect(first.err).toMatch(/^<3>san: muster\.service keeps trying by itself until it works$/m);
   expect(told.at(-1)).toMatch(/^STATUS=still waiting after 32s, no limit at boot: /);
-  await one.world.host.clock.advance(1000);
-  one.world.host.files.put('/proc/401/cmdline', { text: '/usr/local/sbin/muster\0up\0' });
-  const second = await one.begin('up');
-  await one.world.host.clock.advance(5000);
+  await testNode.world.host.clock.advance(1000);
+  testNode.world.host.files.put('/proc/401/cmdline', { text: '/usr/local/sbin/muster\0up\0' });
+  const second = await testNode.begin('up');
+  await testNode.world.host.clock.advance(5000);
   expect(second.err).toBe('');
   expect(told.at(-1)).toMatch(/^STATUS=waiting for san, 3\d+s, no limit at boot: /);
-  expect((await one.run('status')).out).toMatch(
+  expect((await testNode.run('status')).out).toMatch(
     /^in progress for 38s on n1 \(by systemd, pid 401\)\nWaiting 38s, no limit at boot: /,
   );
   await second.end();
-  const third = await one.run('up', '--format', 'json');
+  const third = await testNode.run('up', '--format', 'json');
   expect(JSON.parse(third.out)).toMatchObject({ attempt: { number: 3, last: 'late: san' } });
 });
 
 test('a run by hand tries once, and counts for nothing', async () => {
-  const one = booting('manual');
-  expect((await one.run('up')).err).not.toContain('tries again by itself');
-  expect((await one.run('up')).err).not.toContain('attempt');
+  const testNode = booting('manual');
+  expect((await testNode.run('up')).err).not.toContain('tries again by itself');
+  expect((await testNode.run('up')).err).not.toContain('attempt');
 });
 
 test('a run that crashed counts as an attempt', async () => {
-  const one = booting();
-  const first = await one.begin('up');
-  await one.world.host.clock.advance(5000);
-  const withoutOutcome = one.stores.text('/run/muster/state.json') ?? '';
+  const testNode = booting();
+  const first = await testNode.begin('up');
+  await testNode.world.host.clock.advance(5000);
+  const withoutOutcome = testNode.stores.text('/run/muster/state.json') ?? '';
   await first.end();
-  one.stores.put('/run/muster/state.json', withoutOutcome);
-  const { out, err } = await one.run('up', '--format', 'json');
+  testNode.stores.put('/run/muster/state.json', withoutOutcome);
+  const { out, err } = await testNode.run('up', '--format', 'json');
   expect(JSON.parse(out)).toMatchObject({ attempt: { number: 2, last: 'killed' } });
   expect(err).toMatch(/; this boot has tried for 32s$/m);
 });

@@ -13,33 +13,33 @@ interface WaitingBoot {
 
 async function waitingBoot(trigger: 'boot' | 'manual' = 'boot'): Promise<WaitingBoot> {
   const identity = () => ({ host: 'n1', bootId: 'boot', trigger, pid: 401, version: '0.1.0' });
-  const one = node({ file: waiting, system: { identity } });
-  const { files, clock } = one.world.host;
-  const run = await one.begin('up');
+  const testNode = node({ file: waiting, system: { identity } });
+  const { files, clock } = testNode.world.host;
+  const run = await testNode.begin('up');
   await clock.advance(3000);
   const write = async (text: string, seconds: number, path = configFile) => {
     files.put(path, { text });
     await clock.advance(seconds * 1000);
   };
-  return { one, run, write };
+  return { testNode, run, write };
 }
 
-const hasStarted = (one: CliNode): boolean => one.world.isActive('corosync');
+const hasStarted = (testNode: CliNode): boolean => testNode.world.isActive('corosync');
 
 test('a waiting boot uses a changed file once it has been unchanged for 5 s', async () => {
-  const { one, run, write } = await waitingBoot();
+  const { testNode, run, write } = await waitingBoot();
   await write(`${mended}# still typing\n`, 4);
   await write(mended, 4.9);
   expect(run.err).not.toContain('read again');
-  await one.world.host.clock.advance(1200);
+  await testNode.world.host.clock.advance(1200);
   expect(run.err).toContain('removed: data');
-  expect([(await run.end()).code, hasStarted(one)]).toEqual([0, true]);
+  expect([(await run.end()).code, hasStarted(testNode)]).toEqual([0, true]);
 });
 
 test('it reports an invalid file once, and uses the next valid one', async () => {
-  const { one, run, write } = await waitingBoot();
+  const { testNode, run, write } = await waitingBoot();
   await write('version: 1\ndeadlin: 5\n', 60);
-  expect([hasStarted(one), run.err.match(/it has 1 problem/g)?.length]).toEqual([false, 1]);
+  expect([hasStarted(testNode), run.err.match(/it has 1 problem/g)?.length]).toEqual([false, 1]);
   await write(mended, 7);
   expect((await run.end()).code).toBe(0);
 });
@@ -60,22 +60,22 @@ test('it says nothing if the file is saved unchanged', async () => {
 });
 
 test('other services end the attempt, so that systemd starts the next one with them', async () => {
-  const { one, run, write } = await waitingBoot();
+  const { testNode, run, write } = await waitingBoot();
   await write(`${mended}services: [corosync, pacemaker]\n`, 7);
   const { code, out } = await run.end();
-  expect([code, hasStarted(one)]).toEqual([124, false]);
+  expect([code, hasStarted(testNode)]).toEqual([124, false]);
   expect(out).toContain('services changed in the file');
 });
 
 test('a run by hand keeps its file', async () => {
-  const { one, run, write } = await waitingBoot('manual');
+  const { testNode, run, write } = await waitingBoot('manual');
   await write(mended, 60);
-  expect([hasStarted(one), (await run.end()).code]).toEqual([false, 124]);
+  expect([hasStarted(testNode), (await run.end()).code]).toEqual([false, 124]);
 });
 
 test('the status and the end of an attempt name muster skip', async () => {
-  const { one, run } = await waitingBoot();
+  const { testNode, run } = await waitingBoot();
   const advice = /to start without it:\s+muster skip data/;
-  expect((await one.run('status')).out).toMatch(advice);
+  expect((await testNode.run('status')).out).toMatch(advice);
   expect((await run.end()).out).toMatch(advice);
 });

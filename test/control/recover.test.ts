@@ -11,53 +11,53 @@ const member = {
 };
 
 /** Process 41 of the unit is stopped, as `kill -STOP` leaves it. */
-function stall(one: CliNode, unit: string): void {
-  const { files } = one.world.host;
+function stall(testNode: CliNode, unit: string): void {
+  const { files } = testNode.world.host;
   files.put(`/sys/fs/cgroup/system.slice/${unit}.service/cgroup.procs`, { text: '41\n' });
   files.put('/proc/41/stat', { text: '41 (a (b) c) T 1 41 41 0\n' });
 }
 
 describe('muster up --recover', () => {
   test('leaves alone what works, and starts what is down', async () => {
-    const one = node({ daemons: { corosync: up, pacemaker: up } });
-    const { code, err } = await one.run('up', '--recover', '--yes');
-    expect([code, one.requests()]).toEqual([0, ['start pcsd']]);
+    const testNode = node({ daemons: { corosync: up, pacemaker: up } });
+    const { code, err } = await testNode.run('up', '--recover', '--yes');
+    expect([code, testNode.requests()]).toEqual([0, ['start pcsd']]);
     expect(err).toContain('no active service needs a restart\n');
   });
 
   test('restarts a pcsd that does not answer, and nothing else', async () => {
-    const one = node({ ...running, cluster: { pcsd: { reason: 'no answer within 5s' } } });
-    one.world.host.clock.schedule(30_500, () => (one.world.cluster.pcsd = { status: 200 }));
-    const { code, err } = await one.run('up', '--recover', '--yes');
-    expect([code, one.requests()]).toEqual([0, ['stop pcsd', 'start pcsd']]);
+    const testNode = node({ ...running, cluster: { pcsd: { reason: 'no answer within 5s' } } });
+    testNode.world.host.clock.schedule(30_500, () => (testNode.world.cluster.pcsd = { status: 200 }));
+    const { code, err } = await testNode.run('up', '--recover', '--yes');
+    expect([code, testNode.requests()]).toEqual([0, ['stop pcsd', 'start pcsd']]);
     expect(err).toMatch(/pcsd\.service is active, but has not worked for 30s: pcsd does not answer/);
     expect(err).toContain('muster will stop pcsd.service, and then start all that is down, in order');
   });
 
   test('restarts a pacemaker whose controller is dead, and leaves corosync', async () => {
-    const one = node({ ...running, cluster: { joins: Infinity } });
-    one.world.host.clock.schedule(31_000, () => (one.world.cluster.joins = 2000));
-    const { code } = await one.run('up', '--recover', '--yes');
-    expect([code, one.requests()]).toEqual([0, ['stop pacemaker', 'start pacemaker']]);
+    const testNode = node({ ...running, cluster: { joins: Infinity } });
+    testNode.world.host.clock.schedule(31_000, () => (testNode.world.cluster.joins = 2000));
+    const { code } = await testNode.run('up', '--recover', '--yes');
+    expect([code, testNode.requests()]).toEqual([0, ['stop pacemaker', 'start pacemaker']]);
   });
 
   test('leaves alone a pacemaker that waits for its peers as long as the cluster says', async () => {
-    const one = node({ ...running, cluster: { joins: 120_000 } });
+    const testNode = node({ ...running, cluster: { joins: 120_000 } });
     const options = '<nvpair id="d" name="dc-deadtime" value="2min"/>';
-    one.world.host.files.put('/var/lib/pacemaker/cib/cib.xml', {
+    testNode.world.host.files.put('/var/lib/pacemaker/cib/cib.xml', {
       text: `<cib><configuration><crm_config><cluster_property_set id="o">${options}</cluster_property_set></crm_config></configuration></cib>`,
     });
-    const { code, err } = await one.run('up', '--recover', '--yes');
-    expect([code, one.requests()]).toEqual([0, []]);
+    const { code, err } = await testNode.run('up', '--recover', '--yes');
+    expect([code, testNode.requests()]).toEqual([0, []]);
     expect(err).toContain('no active service needs a restart\n');
   });
 
   test('stops what depends on a corosync out of the ring first', async () => {
-    const one = node(running);
-    one.world.host.commands.answer(quorumtool, outOfTheRing);
-    one.world.host.clock.schedule(31_000, () => one.world.host.commands.answer(quorumtool, member));
-    const { code, out } = await one.run('up', '--recover', '--yes', '--format', 'json');
-    expect([code, one.requests()]).toEqual([0, ['stop pacemaker', 'stop corosync', 'start pacemaker']]);
+    const testNode = node(running);
+    testNode.world.host.commands.answer(quorumtool, outOfTheRing);
+    testNode.world.host.clock.schedule(31_000, () => testNode.world.host.commands.answer(quorumtool, member));
+    const { code, out } = await testNode.run('up', '--recover', '--yes', '--format', 'json');
+    expect([code, testNode.requests()]).toEqual([0, ['stop pacemaker', 'stop corosync', 'start pacemaker']]);
     expect(JSON.parse(out)).toMatchObject({
       findings: expect.arrayContaining([
         {
@@ -78,35 +78,35 @@ describe('muster up --recover', () => {
 prerequisites: { data: { path: /srv/data } }
 services: [corosync, pacemaker, { unit: pcsd, requires: [data] }]
 `;
-    const one = node({ ...running, file });
-    one.world.host.commands.answer(quorumtool, outOfTheRing);
-    one.world.host.clock.schedule(60_000, () => one.world.host.files.put('/srv/data'));
-    await one.run('up', '--recover', '--yes');
-    expect(one.requests()).toContain('stop corosync');
+    const testNode = node({ ...running, file });
+    testNode.world.host.commands.answer(quorumtool, outOfTheRing);
+    testNode.world.host.clock.schedule(60_000, () => testNode.world.host.files.put('/srv/data'));
+    await testNode.run('up', '--recover', '--yes');
+    expect(testNode.requests()).toContain('stop corosync');
   });
 
   test('a lost terminal leaves nothing down that was to be restarted: neither part of it ends then', async () => {
     const hangUps: unknown[] = [];
     const stopOnSignals = (_: unknown, onHangup?: () => void) => void hangUps.push(onHangup);
-    const one = node({ ...running, cluster: { joins: Infinity }, system: { stopOnSignals } });
-    await one.run('up', '--recover', '--yes');
+    const testNode = node({ ...running, cluster: { joins: Infinity }, system: { stopOnSignals } });
+    await testNode.run('up', '--recover', '--yes');
     expect(hangUps).toEqual([expect.any(Function), expect.any(Function)]);
   });
 
   test('a start-up that only takes its time is not broken', async () => {
-    const one = node({ ...running, cluster: { joins: 20_000 } });
-    expect((await one.run('up', '--recover', '--yes')).code).toBe(0);
-    expect(one.requests()).toEqual([]);
+    const testNode = node({ ...running, cluster: { joins: 20_000 } });
+    expect((await testNode.run('up', '--recover', '--yes')).code).toBe(0);
+    expect(testNode.requests()).toEqual([]);
   });
 
   test('a lone node without quorum is not broken, whatever the file requires', async () => {
-    const one = node({
+    const testNode = node({
       ...running,
       cluster: { quorate: false, waitForAll: true },
       file: 'version: 1\nservices: [{ unit: corosync, readyTimeout: 5s }, pacemaker]\nstack: { requireQuorum: true }\n',
     });
-    await one.run('up', '--recover', '--yes');
-    expect(one.requests()).toEqual([]);
+    await testNode.run('up', '--recover', '--yes');
+    expect(testNode.requests()).toEqual([]);
   });
 
   test.each([
@@ -116,15 +116,15 @@ services: [corosync, pacemaker, { unit: pcsd, requires: [data] }]
       { file: 'version: 1\nprerequisites: { data: { path: /srv/data, required: true } }\n' },
     ],
   ])('tells a corosync that is stopped by a signal to go on, which may be all it needs%s', async (_, file) => {
-    const one = node({ ...running, ...file });
-    stall(one, 'corosync');
-    one.world.host.commands.answer(quorumtool, { takes: Infinity });
-    one.world.host.commands.answer(['systemctl', 'kill', '--signal=SIGCONT', 'corosync.service'], () => {
-      one.world.host.commands.answer(quorumtool, member);
+    const testNode = node({ ...running, ...file });
+    stall(testNode, 'corosync');
+    testNode.world.host.commands.answer(quorumtool, { takes: Infinity });
+    testNode.world.host.commands.answer(['systemctl', 'kill', '--signal=SIGCONT', 'corosync.service'], () => {
+      testNode.world.host.commands.answer(quorumtool, member);
       return {};
     });
-    const { code, err } = await one.run('up', '--recover', '--yes');
-    expect([code, one.requests()]).toEqual([0, []]);
+    const { code, err } = await testNode.run('up', '--recover', '--yes');
+    expect([code, testNode.requests()]).toEqual([0, []]);
     expect(err).toMatch(/corosync\.service is active, but is suspended \(SIGSTOP\)/);
     expect(err).toMatch(
       /muster will resume corosync\.service \(SIGCONT\); if that does not help, it will stop pacemaker\.service, then corosync\.service/,
@@ -137,9 +137,9 @@ services: [corosync, pacemaker, { unit: pcsd, requires: [data] }]
   ])(
     'believes nothing before the ring has formed anew, %s, and starts nothing on a node that was fenced',
     async (...[, [token, consensus], time]) => {
-      const one = node({ daemons: { ...running.daemons, pacemaker: { ...up, successStatus: 100 } } });
-      stall(one, 'corosync');
-      const { commands, clock } = one.world.host;
+      const testNode = node({ daemons: { ...running.daemons, pacemaker: { ...up, successStatus: 100 } } });
+      stall(testNode, 'corosync');
+      const { commands, clock } = testNode.world.host;
       commands.answer(quorumtool, { takes: Infinity });
       for (const [name, value] of Object.entries({ token, consensus }))
         commands.answer(
@@ -148,12 +148,12 @@ services: [corosync, pacemaker, { unit: pcsd, requires: [data] }]
         );
       commands.answer(['systemctl', 'kill', '--signal=SIGCONT', 'corosync.service'], () => {
         commands.answer(quorumtool, member);
-        clock.schedule(4000, () => one.world.systemd.kill('pacemaker.service', { exitStatus: 100 }));
-        clock.schedule(4000, () => one.world.systemd.kill('corosync.service', { exitStatus: 1 }));
+        clock.schedule(4000, () => testNode.world.systemd.kill('pacemaker.service', { exitStatus: 100 }));
+        clock.schedule(4000, () => testNode.world.systemd.kill('corosync.service', { exitStatus: 1 }));
         return {};
       });
-      const { code, err } = await one.run('up', '--recover', '--yes');
-      expect([code, one.requests()]).toEqual([1, []]);
+      const { code, err } = await testNode.run('up', '--recover', '--yes');
+      expect([code, testNode.requests()]).toEqual([1, []]);
       expect(err).toContain(
         `waiting ${time} for corosync to rebuild its membership; until then the services report outdated states\n`,
       );
@@ -162,47 +162,47 @@ services: [corosync, pacemaker, { unit: pcsd, requires: [data] }]
   );
 
   test('and says so when it cannot be told', async () => {
-    const one = node(running);
-    stall(one, 'corosync');
-    one.world.host.commands.answer(quorumtool, { takes: Infinity });
-    one.world.host.commands.answer(['systemctl', 'kill', '--signal=SIGCONT', 'corosync.service'], {
+    const testNode = node(running);
+    stall(testNode, 'corosync');
+    testNode.world.host.commands.answer(quorumtool, { takes: Infinity });
+    testNode.world.host.commands.answer(['systemctl', 'kill', '--signal=SIGCONT', 'corosync.service'], {
       exitCode: 1,
       stderr: 'Access denied\n',
     });
-    const { code, err } = await one.run('up', '--recover', '--yes');
-    expect([code, one.requests()]).toEqual([1, []]);
+    const { code, err } = await testNode.run('up', '--recover', '--yes');
+    expect([code, testNode.requests()]).toEqual([1, []]);
     expect(err).toContain(
       'muster: resume-failed: corosync.service is suspended and could not be resumed: Access denied; see: ',
     );
   });
 
   test('restarts it when that did not do', async () => {
-    const one = node(running);
-    stall(one, 'corosync');
-    one.world.host.commands.answer(quorumtool, outOfTheRing);
-    one.world.host.commands.answer(['systemctl', 'kill', '--signal=SIGCONT', 'corosync.service'], () => {
-      one.world.host.files.put('/proc/41/stat', { text: '41 (corosync) S 1 41 41 0\n' });
-      one.world.host.clock.schedule(41_000, () => one.world.host.commands.answer(quorumtool, member));
+    const testNode = node(running);
+    stall(testNode, 'corosync');
+    testNode.world.host.commands.answer(quorumtool, outOfTheRing);
+    testNode.world.host.commands.answer(['systemctl', 'kill', '--signal=SIGCONT', 'corosync.service'], () => {
+      testNode.world.host.files.put('/proc/41/stat', { text: '41 (corosync) S 1 41 41 0\n' });
+      testNode.world.host.clock.schedule(41_000, () => testNode.world.host.commands.answer(quorumtool, member));
       return {};
     });
-    const { code } = await one.run('up', '--recover', '--yes');
-    expect([code, one.requests()]).toEqual([0, ['stop pacemaker', 'stop corosync', 'start pacemaker']]);
+    const { code } = await testNode.run('up', '--recover', '--yes');
+    expect([code, testNode.requests()]).toEqual([0, ['stop pacemaker', 'stop corosync', 'start pacemaker']]);
   });
 
   test('starts a corosync that died below pacemaker, which joins again by itself', async () => {
-    const one = node({ daemons: { ...running.daemons, corosync: { initially: 'failed' } } });
-    const { code, err } = await one.run('up', '--recover', '--yes');
-    expect([code, one.requests()]).toEqual([0, ['start corosync']]);
+    const testNode = node({ daemons: { ...running.daemons, corosync: { initially: 'failed' } } });
+    const { code, err } = await testNode.run('up', '--recover', '--yes');
+    expect([code, testNode.requests()]).toEqual([0, ['start corosync']]);
     expect(err).toMatch(/corosync\.service is down although pacemaker\.service is active/);
   });
 
   test('goes no further when one does not stop', async () => {
-    const one = node({
+    const testNode = node({
       daemons: { ...running.daemons, pacemaker: { ...up, stopTakes: Infinity, timeoutStop: 60_000 } },
       cluster: { joins: Infinity },
     });
-    const { code, err } = await one.run('up', '--recover', '--yes');
-    expect([code, one.requests()]).toEqual([1, ['stop pacemaker']]);
+    const { code, err } = await testNode.run('up', '--recover', '--yes');
+    expect([code, testNode.requests()]).toEqual([1, ['stop pacemaker']]);
     expect(err).toMatch(
       /pacemaker\.service did not stop: .*nothing more is stopped; see: systemctl status pacemaker\.service\n$/,
     );
@@ -214,23 +214,23 @@ describe('muster up --recover does nothing', () => {
 
   test('at boot', async () => {
     const identity = () => ({ host: 'n1', bootId: 'b', trigger: 'boot' as const, pid: 1, version: '1' });
-    const one = node({ ...broken, system: { identity } });
-    const { code, err } = await one.run('up', '--recover', '--yes');
-    expect([code, one.requests()]).toEqual([2, []]);
+    const testNode = node({ ...broken, system: { identity } });
+    const { code, err } = await testNode.run('up', '--recover', '--yes');
+    expect([code, testNode.requests()]).toEqual([2, []]);
     expect(err).toContain('muster: by-hand-only: ');
   });
 
   test('for units of a user', async () => {
-    const one = node(broken);
-    const { code, err } = await one.run('up', '--recover', '--yes', '--user');
-    expect([code, one.requests()]).toEqual([2, []]);
+    const testNode = node(broken);
+    const { code, err } = await testNode.run('up', '--recover', '--yes', '--user');
+    expect([code, testNode.requests()]).toEqual([2, []]);
     expect(err).toContain('leave out --user');
   });
 
   test('without anybody to ask', async () => {
-    const one = node(broken);
-    const { code, err } = await one.run('up', '--recover');
-    expect([code, one.requests()]).toEqual([2, []]);
+    const testNode = node(broken);
+    const { code, err } = await testNode.run('up', '--recover');
+    expect([code, testNode.requests()]).toEqual([2, []]);
     expect(err).toContain('there is no terminal');
   });
 
@@ -254,36 +254,36 @@ describe('muster up --recover does nothing', () => {
   });
 
   test('where unmanaged resources run, and says what is against it', async () => {
-    const one = node({ ...running, cluster: { joins: Infinity, resources: resource('www', { managed: false }) } });
-    const { code, err } = await one.run('up', '--recover', '--yes');
-    expect([code, one.requests()]).toEqual([1, []]);
+    const testNode = node({ ...running, cluster: { joins: Infinity, resources: resource('www', { managed: false }) } });
+    const { code, err } = await testNode.run('up', '--recover', '--yes');
+    expect([code, testNode.requests()]).toEqual([1, []]);
     expect(err).toMatch(
       /muster: would-harm: nothing is restarted, because it would harm the cluster:\n {2}unmanaged: /,
     );
   });
 
   test('when corosync would have to wait for a prerequisite', async () => {
-    const one = node({ ...running, file: 'version: 1\nprerequisites: { data: { path: /srv/data } }\n' });
-    one.world.host.commands.answer(quorumtool, outOfTheRing);
-    const { code, err } = await one.run('up', '--recover', '--yes');
-    expect([code, one.requests()]).toEqual([1, []]);
+    const testNode = node({ ...running, file: 'version: 1\nprerequisites: { data: { path: /srv/data } }\n' });
+    testNode.world.host.commands.answer(quorumtool, outOfTheRing);
+    const { code, err } = await testNode.run('up', '--recover', '--yes');
+    expect([code, testNode.requests()]).toEqual([1, []]);
     expect(err).toMatch(/recover-would-wait: nothing was restarted, .*: data \(.*\); see: muster check/);
-    await one.run('up', '--recover', '--yes', '--without', 'data');
-    expect(one.requests()).toContain('stop corosync');
+    await testNode.run('up', '--recover', '--yes', '--without', 'data');
+    expect(testNode.requests()).toContain('stop corosync');
   });
 
   test('with --dry-run, but says what it would', async () => {
-    const one = node(broken);
-    const { err } = await one.run('up', '--recover', '--dry-run');
-    expect(one.requests()).toEqual([]);
+    const testNode = node(broken);
+    const { err } = await testNode.run('up', '--recover', '--dry-run');
+    expect(testNode.requests()).toEqual([]);
     expect(err).toContain('muster will stop pacemaker.service, and then start all that is down');
   });
 
   test('when interrupted while it looks', async () => {
-    const one = node(broken);
-    const begun = await one.begin('up', '--recover', '--yes');
-    one.world.host.clock.schedule(5000, () => one.world.signal('SIGINT'));
+    const testNode = node(broken);
+    const begun = await testNode.begin('up', '--recover', '--yes');
+    testNode.world.host.clock.schedule(5000, () => testNode.world.signal('SIGINT'));
     expect((await begun.end()).code).toBe(130);
-    expect([one.requests(), one.locks.size]).toEqual([[], 0]);
+    expect([testNode.requests(), testNode.locks.size]).toEqual([[], 0]);
   });
 });

@@ -16,17 +16,17 @@ const running: NodeOptions = {
 
 describe('muster down', () => {
   test('stops in reverse order, each when the one before is down, and says how long it may take', async () => {
-    const one = node(running);
-    const { code, out, err } = await one.run('down');
+    const testNode = node(running);
+    const { code, out, err } = await testNode.run('down');
     expect([code, out]).toEqual([0, '']);
-    expect(one.world.systemd.requests.map(({ at, subject }) => [at, subject])).toEqual([
+    expect(testNode.world.systemd.requests.map(({ at, subject }) => [at, subject])).toEqual([
       [0, 'pcsd.service'],
       [500, 'pacemaker.service'],
       [20_500, 'corosync.service'],
     ]);
     expect(err).toContain('stopping pacemaker.service, at most 30min\npacemaker.service stopped after 20s\n');
-    expect(one.connections.open).toBe(0);
-    expect(one.locks.size).toBe(0);
+    expect(testNode.connections.open).toBe(0);
+    expect(testNode.locks.size).toBe(0);
   });
 
   test('as JSON is one document of what became of each, also of those that were not asked', async () => {
@@ -50,8 +50,8 @@ describe('muster down', () => {
     const ruby = { name: 'pcsd-ruby.service', type: 'notify', ...up, partOf: ['pcsd.service'] } as const;
 
     test('waits for one that hangs, but only after the cluster has stopped', async () => {
-      const one = node({ ...running, units: [{ ...ruby, stopTakes: 90_000, stopFails: 'timeout' }] });
-      const { code, err } = await one.run('down');
+      const testNode = node({ ...running, units: [{ ...ruby, stopTakes: 90_000, stopFails: 'timeout' }] });
+      const { code, err } = await testNode.run('down');
       expect(code).toBe(0);
       expect(err).toMatch(/corosync\.service stopped after 1s\nstopping pcsd-ruby\.service, at most 1min 30s\n/);
       expect(err).toMatch(/pcsd-ruby\.service stopped after .*; it did not end by itself within 1min 30s\n$/);
@@ -68,75 +68,75 @@ describe('muster down', () => {
   });
 
   test('on a node where nothing runs asks for nothing', async () => {
-    const one = node();
-    const { code, err } = await one.run('down');
-    expect([code, one.requests()]).toEqual([0, []]);
+    const testNode = node();
+    const { code, err } = await testNode.run('down');
+    expect([code, testNode.requests()]).toEqual([0, []]);
     expect(err).toBe('nothing to stop, because corosync.service, pacemaker.service, pcsd.service are down\n');
   });
 
   test('a mistake in the prerequisites file does not hold up a stop in order', async () => {
-    const one = node({ ...running, file: 'version: 1\nprerequisites: { data: { paht: /srv } }\n' });
-    const { code, err } = await one.run('down');
+    const testNode = node({ ...running, file: 'version: 1\nprerequisites: { data: { paht: /srv } }\n' });
+    const { code, err } = await testNode.run('down');
     expect(code).toBe(0);
-    expect(one.requests()).toEqual(['stop pcsd', 'stop pacemaker', 'stop corosync']);
+    expect(testNode.requests()).toEqual(['stop pcsd', 'stop pacemaker', 'stop corosync']);
     expect(err).toContain('unknown-kind');
     expect(err).toMatch(/^muster: usual-services: .*: pcsd\.service, pacemaker\.service, corosync-qdevice/m);
   });
 
   test('run again it finds the work done', async () => {
-    const one = node(running);
-    await one.run('down');
-    const before = one.requests();
-    expect((await one.run('down')).code).toBe(0);
-    expect(one.requests()).toEqual(before);
+    const testNode = node(running);
+    await testNode.run('down');
+    const before = testNode.requests();
+    expect((await testNode.run('down')).code).toBe(0);
+    expect(testNode.requests()).toEqual(before);
   });
 
   test('goes no further when one does not stop: corosync must not go before pacemaker', async () => {
-    const one = node({
+    const testNode = node({
       daemons: { ...running.daemons, pacemaker: { ...up, stopTakes: Infinity, timeoutStop: 60_000 } },
     });
-    const { code, err } = await one.run('down');
+    const { code, err } = await testNode.run('down');
     expect(code).toBe(1);
-    expect(one.requests()).toEqual(['stop pcsd', 'stop pacemaker']);
+    expect(testNode.requests()).toEqual(['stop pcsd', 'stop pacemaker']);
     expect(err).toMatch(
       /pacemaker\.service did not stop: it is still stopping after 1min 5s, and systemd continues; nothing more is stopped; see: systemctl status pacemaker\.service\n$/,
     );
-    expect(one.world.isActive('corosync')).toBe(true);
+    expect(testNode.world.isActive('corosync')).toBe(true);
   });
 
   test('goes no further when systemd refuses, and says why; also with -q', async () => {
-    const one = node(running);
+    const testNode = node(running);
     const refuse = {
       refused: { error: 'OnlyByDependency', message: 'pacemaker.service may be requested by dependency only' },
     };
-    const stop = one.world.systemd.stop.bind(one.world.systemd);
-    one.world.systemd.stop = name => (name === 'pacemaker.service' ? Promise.resolve(refuse) : stop(name));
-    const { code, err } = await one.run('down', '-q');
+    const stop = testNode.world.systemd.stop.bind(testNode.world.systemd);
+    testNode.world.systemd.stop = name => (name === 'pacemaker.service' ? Promise.resolve(refuse) : stop(name));
+    const { code, err } = await testNode.run('down', '-q');
     expect([code, err]).toEqual([
       1,
       'muster: stop-failed: pacemaker.service did not stop: systemd refused: pacemaker.service may be requested by dependency only; nothing more is stopped; see: systemctl status pacemaker.service\n',
     ]);
-    expect(one.requests()).toEqual(['stop pcsd']);
+    expect(testNode.requests()).toEqual(['stop pcsd']);
   });
 
   test('stops the services of the file', async () => {
-    const one = node({ ...running, file: 'version: 1\nservices: [corosync, pacemaker]\n' });
-    expect((await one.run('down')).code).toBe(0);
-    expect(one.requests()).toEqual(['stop pacemaker', 'stop corosync']);
+    const testNode = node({ ...running, file: 'version: 1\nservices: [corosync, pacemaker]\n' });
+    expect((await testNode.run('down')).code).toBe(0);
+    expect(testNode.requests()).toEqual(['stop pacemaker', 'stop corosync']);
   });
 
   test('lets a short start end, and then stops the service', async () => {
-    const one = node({ daemons: { corosync: up, pacemaker: up, pcsd: { starts: [{ takes: 2000 }] } } });
-    one.world.systemd.administrator.start('pcsd.service');
-    const { code } = await one.run('down');
-    expect([code, one.requests()]).toEqual([0, ['stop pcsd', 'stop pcsd', 'stop pacemaker', 'stop corosync']]);
+    const testNode = node({ daemons: { corosync: up, pacemaker: up, pcsd: { starts: [{ takes: 2000 }] } } });
+    testNode.world.systemd.administrator.start('pcsd.service');
+    const { code } = await testNode.run('down');
+    expect([code, testNode.requests()]).toEqual([0, ['stop pcsd', 'stop pcsd', 'stop pacemaker', 'stop corosync']]);
   });
 
   test('overrides no start that is on its way, and goes no further', async () => {
-    const one = node({ daemons: { corosync: up, pacemaker: up, pcsd: { starts: [{ takes: 60_000 }] } } });
-    one.world.systemd.administrator.start('pcsd.service');
-    const { code, err } = await one.run('down');
-    expect([code, one.requests()]).toEqual([1, ['stop pcsd']]);
+    const testNode = node({ daemons: { corosync: up, pacemaker: up, pcsd: { starts: [{ takes: 60_000 }] } } });
+    testNode.world.systemd.administrator.start('pcsd.service');
+    const { code, err } = await testNode.run('down');
+    expect([code, testNode.requests()]).toEqual([1, ['stop pcsd']]);
     expect(err).toMatch(/pcsd\.service did not stop: systemd refused: .*'start' job/);
   });
 });
@@ -162,22 +162,22 @@ describe('muster down looks at the cluster first', () => {
     ],
     ['crm_mon hangs', { hangs: true }, /unseen: .*crm_mon did not answer within 10s/],
   ])('and refuses when %s; with --force it says so and goes on', async (_, cluster, says) => {
-    const one = node({ ...running, cluster });
-    const { code, out, err } = await one.run('down');
-    expect([code, out, one.requests()]).toEqual([1, '', []]);
+    const testNode = node({ ...running, cluster });
+    const { code, out, err } = await testNode.run('down');
+    expect([code, out, testNode.requests()]).toEqual([1, '', []]);
     expect(err).toMatch(says);
     expect(err).toMatch(
       /^muster: would-harm: nothing is stopped, because it would harm the cluster:\n(.*\n)*to stop anyway: muster down --force\n$/,
     );
-    const forced = await one.run('down', '--force');
-    expect([forced.code, one.requests()]).toEqual([0, ['stop pcsd', 'stop pacemaker', 'stop corosync']]);
+    const forced = await testNode.run('down', '--force');
+    expect([forced.code, testNode.requests()]).toEqual([0, ['stop pcsd', 'stop pacemaker', 'stop corosync']]);
     expect(forced.err).toMatch(says);
     expect(forced.err).toMatch(/^muster: harm-overridden: --force was given, so muster continues although:\n/);
   });
 
   test('tells all objections at once, also as JSON and with -q', async () => {
-    const one = node({ ...running, cluster: { resources: unmanaged, members: 2, quorum: 2, toBeFenced: ['n3'] } });
-    const { code, out, err } = await one.run('down', '-q', '--format', 'json');
+    const testNode = node({ ...running, cluster: { resources: unmanaged, members: 2, quorum: 2, toBeFenced: ['n3'] } });
+    const { code, out, err } = await testNode.run('down', '-q', '--format', 'json');
     expect([code, JSON.parse(out)]).toMatchObject([
       1,
       { down: false, objections: [{ code: 'unmanaged' }, { code: 'fencing' }, { code: 'quorum' }], services: [] },
@@ -191,9 +191,9 @@ describe('muster down looks at the cluster first', () => {
       members: 2,
       quorum: 2,
     };
-    const one = node({ ...running, cluster });
-    onlyCrmsh(one.world.host.files);
-    const { err } = await one.run('down');
+    const testNode = node({ ...running, cluster });
+    onlyCrmsh(testNode.world.host.files);
+    const { err } = await testNode.run('down');
     expect(err).toMatch(/crm resource manage www[^]*crm cluster run 'crm cluster stop'/);
     expect(err).not.toMatch(/\bpcs /);
   });
@@ -210,8 +210,8 @@ describe('muster down looks at the cluster first', () => {
     expect((await node({ ...running, cluster }).run('down')).code).toBe(0);
   });
 
-  const gfs2 = (one: ReturnType<typeof node>): void => {
-    const { files } = one.world.host;
+  const gfs2 = (testNode: ReturnType<typeof node>): void => {
+    const { files } = testNode.world.host;
     for (const path of ['/sys/kernel/dlm/spool/id', '/sys/fs/gfs2/lab:spool/id']) files.put(path, { text: '8:16' });
     files.put('/proc/self/mountinfo', { text: '61 1 8:16 / /srv/spool rw - gfs2 /dev/sdb rw\n' });
   };
@@ -220,38 +220,38 @@ describe('muster down looks at the cluster first', () => {
     ['a unit', { units: [{ name: 'dlm.service', ...up }] }],
     ['a resource', { cluster: { resources: resource('dlm', { agent: 'ocf:pacemaker:controld' }) } }],
   ])('with dlm as %s, it refuses only while a GFS2 is mounted by hand, and names no --force', async (_, options) => {
-    const one = node({ ...running, ...options });
-    gfs2(one);
-    const { code, err } = await one.run('down');
-    expect([code, one.requests()]).toEqual([1, []]);
+    const testNode = node({ ...running, ...options });
+    gfs2(testNode);
+    const { code, err } = await testNode.run('down');
+    expect([code, testNode.requests()]).toEqual([1, []]);
     expect(err).toMatch(/locks: .*the mount \/srv\/spool/);
     expect(err).not.toContain('--force');
     expect((await node({ ...running, ...options }).run('down')).code).toBe(0);
   });
 
   test('a corosync that died below pacemaker leaves all unknown', async () => {
-    const one = node({ daemons: { ...running.daemons, corosync: {} } });
-    const { code, err } = await one.run('down');
-    expect([code, one.requests()]).toEqual([1, []]);
+    const testNode = node({ daemons: { ...running.daemons, corosync: {} } });
+    const { code, err } = await testNode.run('down');
+    expect([code, testNode.requests()]).toEqual([1, []]);
     expect(err).toMatch(/unseen: .*pacemaker knows no nodes|not the cluster below it/);
   });
 
   test('a corosync that does not answer leaves the votes unknown', async () => {
-    const one = node(running);
-    one.world.host.commands.answer(['corosync-quorumtool', '-s', '-i'], { takes: Infinity });
-    expect((await one.run('down')).err).toMatch(/unseen: .*corosync-quorumtool did not answer within 10s/);
+    const testNode = node(running);
+    testNode.world.host.commands.answer(['corosync-quorumtool', '-s', '-i'], { takes: Infinity });
+    expect((await testNode.run('down')).err).toMatch(/unseen: .*corosync-quorumtool did not answer within 10s/);
   });
 
   test('goes by the node that breaks a tie, of which it asks only where a tie-breaker is set', async () => {
     const tieBreakerIs = async (value: string) => {
-      const one = node(running);
-      const { commands } = one.world.host;
+      const testNode = node(running);
+      const { commands } = testNode.world.host;
       commands.answer(['corosync-quorumtool', '-s', '-i'], {
         stdout: fixture('corosync-3.1.9', 'tie-breaker-two').stdout,
       });
       const stdout = `quorum.auto_tie_breaker_node (str) = ${value}`;
       commands.answer(['corosync-cmapctl', '-g', 'quorum.auto_tie_breaker_node'], { stdout });
-      return one.run('down');
+      return testNode.run('down');
     };
     expect((await tieBreakerIs('highest')).code).toBe(0);
     const { code, err } = await tieBreakerIs('lowest');
@@ -264,25 +264,25 @@ describe('muster down looks at the cluster first', () => {
   });
 
   test('minds no lost quorum where Pacemaker is told to ignore it', async () => {
-    const one = node({ ...running, cluster: { members: 2, quorum: 2 } });
-    one.world.host.commands.answer(['crm_mon', '--one-shot', '--inactive', '--output-as=xml'], {
+    const testNode = node({ ...running, cluster: { members: 2, quorum: 2 } });
+    testNode.world.host.commands.answer(['crm_mon', '--one-shot', '--inactive', '--output-as=xml'], {
       stdout:
         '<pacemaker-result><summary><cluster_options no-quorum-policy="ignore"/></summary><nodes><node name="n1" id="1" online="true"/></nodes></pacemaker-result>',
     });
-    expect((await one.run('down')).code).toBe(0);
+    expect((await testNode.run('down')).code).toBe(0);
   });
 
   test('where pacemaker is down only the votes count', async () => {
-    const one = node({ daemons: { corosync: up }, cluster: { hangs: true, members: 3, quorum: 2 } });
-    const { code, err } = await one.run('down');
-    expect([code, one.requests()]).toEqual([0, ['stop corosync']]);
+    const testNode = node({ daemons: { corosync: up }, cluster: { hangs: true, members: 3, quorum: 2 } });
+    const { code, err } = await testNode.run('down');
+    expect([code, testNode.requests()]).toEqual([0, ['stop corosync']]);
     expect(err).toMatch(/\npcsd\.service is inactive\npacemaker\.service is inactive\nstopping corosync\.service/);
   });
 
   test('--dry-run needs no root and no lock, and says what it would stop', async () => {
-    const one = node({ ...running, system: { userId: 1000 } });
-    const { code, err } = await one.run('down', '--dry-run');
-    expect([code, err, one.requests()]).toEqual([
+    const testNode = node({ ...running, system: { userId: 1000 } });
+    const { code, err } = await testNode.run('down', '--dry-run');
+    expect([code, err, testNode.requests()]).toEqual([
       0,
       'muster down would stop pcsd.service, then pacemaker.service, then corosync.service\n',
       [],
@@ -293,37 +293,37 @@ describe('muster down looks at the cluster first', () => {
 });
 
 test('muster down tells which resources it still waits for, when that changes', async () => {
-  const one = node(running);
-  one.world.host.clock.schedule(1000, () => {
+  const testNode = node(running);
+  testNode.world.host.clock.schedule(1000, () => {
     const waits = `${resource('ip')}<resource id="www" resource_agent="a:b:c" role="Stopping" active="false" managed="true"/>`;
     const stdout = (text: string) =>
       `<pacemaker-result><nodes><node name="n1" id="1" online="true"/></nodes><resources>${text}</resources></pacemaker-result>`;
     const mon = ['crm_mon', '--one-shot', '--inactive', '--output-as=xml'];
-    one.world.host.commands.answer(mon, { stdout: stdout(waits) });
-    one.world.host.clock.schedule(10_000, () => one.world.host.commands.answer(mon, { stdout: stdout('') }));
+    testNode.world.host.commands.answer(mon, { stdout: stdout(waits) });
+    testNode.world.host.clock.schedule(10_000, () => testNode.world.host.commands.answer(mon, { stdout: stdout('') }));
   });
-  expect((await one.run('down')).err).toContain(
+  expect((await testNode.run('down')).err).toContain(
     'stopping pacemaker.service, at most 30min\npacemaker.service is waiting for resources: www (stopping), ip\npacemaker.service stopped after 20s\n',
   );
 });
 
 test('muster down that is interrupted asks for nothing more, and says what goes on', async () => {
-  const one = node(running);
-  const begun = await one.begin('down');
-  one.world.host.clock.schedule(5000, () => one.world.signal('SIGINT'));
+  const testNode = node(running);
+  const begun = await testNode.begin('down');
+  testNode.world.host.clock.schedule(5000, () => testNode.world.signal('SIGINT'));
   const { code, err } = await begun.end();
-  expect([code, one.requests()]).toEqual([130, ['stop pcsd', 'stop pacemaker']]);
+  expect([code, testNode.requests()]).toEqual([130, ['stop pcsd', 'stop pacemaker']]);
   expect(err).toMatch(
     /muster: stop-interrupted: muster was interrupted, but the stop already requested continues; to stop the rest: muster down\n$/,
   );
-  expect(one.locks.size).toBe(0);
+  expect(testNode.locks.size).toBe(0);
 });
 
 test('a lost terminal leaves no corosync without pacemaker: what was to be stopped is', async () => {
   let hangUp: (() => void) | undefined;
-  const one = node({ ...running, system: { stopOnSignals: (_, onHangup) => (hangUp = onHangup) } });
-  const begun = await one.begin('down');
-  one.world.host.clock.schedule(5000, () => hangUp?.());
+  const testNode = node({ ...running, system: { stopOnSignals: (_, onHangup) => (hangUp = onHangup) } });
+  const begun = await testNode.begin('down');
+  testNode.world.host.clock.schedule(5000, () => hangUp?.());
   expect([(await begun.end()).code, hangUp]).toEqual([0, expect.any(Function)]);
-  expect(one.requests()).toEqual(['stop pcsd', 'stop pacemaker', 'stop corosync']);
+  expect(testNode.requests()).toEqual(['stop pcsd', 'stop pacemaker', 'stop corosync']);
 });

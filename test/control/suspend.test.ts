@@ -5,7 +5,7 @@ import { node, type NodeOptions } from '../cli/support/node.ts';
 async function heldDuring(argv: readonly string[], options: NodeOptions) {
   let refused: (() => void) | undefined;
   let holds = 0;
-  const one = node({
+  const testNode = node({
     ...options,
     system: {
       refuseSuspend: handler => {
@@ -15,8 +15,8 @@ async function heldDuring(argv: readonly string[], options: NodeOptions) {
       },
     },
   });
-  const { clock } = one.world.host;
-  const run = await one.begin(...argv);
+  const { clock } = testNode.world.host;
+  const run = await testNode.begin(...argv);
   const over = new AbortController();
   const held: number[] = [];
   const press = async () => {
@@ -30,7 +30,7 @@ async function heldDuring(argv: readonly string[], options: NodeOptions) {
   const ended = await run.end();
   over.abort();
   await pressing;
-  return { ...ended, holds, refused, first: held.at(0), last: held.at(-1), requests: one.world.systemd.requests };
+  return { ...ended, holds, refused, first: held.at(0), last: held.at(-1), requests: testNode.world.systemd.requests };
 }
 
 const told = (err: string) => err.split('\n').filter(line => line.includes('suspend-refused'));

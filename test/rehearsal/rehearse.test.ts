@@ -175,9 +175,9 @@ describe('every kind can be rehearsed', () => {
       'prerequisites: { it: [{ met: 5s }, { lost: 5.001s }, { met: 1min }] }',
       options,
     );
-    const [it] = report.prerequisites;
-    expect([report.outcome, it?.state]).toEqual(['ready', 'met']);
-    expect(it?.metMs).toBeGreaterThanOrEqual(5000);
+    const [prerequisite] = report.prerequisites;
+    expect([report.outcome, prerequisite?.state]).toEqual(['ready', 'met']);
+    expect(prerequisite?.metMs).toBeGreaterThanOrEqual(5000);
     const { report: unmet } = await play(file, 'prerequisites: { it: never }', options);
     expect([unmet.outcome, unmet.prerequisites[0]?.state]).toEqual(['late', 'late']);
   });
@@ -266,7 +266,12 @@ test.each([
   const ending = async (options: Pick<RehearsalOptions, 'cast'>) => {
     const rehearsal = await play(`version: 1\n${fields}`, scenario, options);
     const { findings, services } = rehearsal.report;
-    return [story(rehearsal), rehearsal.active, findings.map(({ code }) => code), services.map(each => each.readyMs)];
+    return [
+      story(rehearsal),
+      rehearsal.active,
+      findings.map(({ code }) => code),
+      services.map(service => service.readyMs),
+    ];
   };
   expect(await ending({})).toEqual(await ending({ cast: forged }));
 });

@@ -14,12 +14,12 @@ describe.each([
   ['the real kinds', forged],
 ])('every run with %s keeps the laws', (_, cast) => {
   test.each([11, 12, 13, 14])('schedules of seed %i', async seed => {
-    for (const given of fc.sample(schedule, { numRuns: 40, seed })) {
-      const config = configOf(given);
+    for (const generated of fc.sample(schedule, { numRuns: 40, seed })) {
+      const config = configOf(generated);
       const evidence = {
-        ...(await rehearse(config, given.scenario, { ...options, cast })),
+        ...(await rehearse(config, generated.scenario, { ...options, cast })),
         config,
-        scenario: given.scenario,
+        scenario: generated.scenario,
       };
       const broken = Object.entries(laws).map(([law, breach]) => [law, breach(evidence)] as const);
       expect(broken.filter(([, wrong]) => wrong !== undefined)).toEqual([]);

@@ -94,36 +94,36 @@ describe('a refresh', () => {
   test.each(['afterUncleanShutdown: hold', 'maxUncleanBoots: 3', 'pause: 1min'])(
     'makes corosync wait for the guard with %s',
     async setting => {
-      const one = machine();
-      await one.install(config());
-      await one.refresh(config());
-      expect(one.tree.text(generatedDropIn(guardUnit))).toContain('Type=simple');
-      await one.refresh(config(`rejoin: { ${setting} }`));
-      expect(one.tree.text(generatedDropIn(guardUnit))).toBeUndefined();
+      const testNode = machine();
+      await testNode.install(config());
+      await testNode.refresh(config());
+      expect(testNode.tree.text(generatedDropIn(guardUnit))).toContain('Type=simple');
+      await testNode.refresh(config(`rejoin: { ${setting} }`));
+      expect(testNode.tree.text(generatedDropIn(guardUnit))).toBeUndefined();
     },
   );
 
   test('removes the drop-in that is needed no more, and keeps the other', async () => {
-    const one = machine();
-    await one.install(config('fallback: hold\nprerequisites: { store: { unit: store } }'));
-    expect(await one.refresh(config('fallback: hold'))).toEqual([
+    const testNode = machine();
+    await testNode.install(config('fallback: hold\nprerequisites: { store: { unit: store } }'));
+    expect(await testNode.refresh(config('fallback: hold'))).toEqual([
       `remove ${stopOrder}`,
       'reload the unit files of systemd',
     ]);
   });
 
   test('drops a unit that has become a resource, and reloads only after a change', async () => {
-    const one = machine();
-    await one.install(storage);
-    expect(await one.refresh(storage)).toEqual([]);
-    one.tree.put(cibPath, cib(primitive('store', 'systemd:store')));
-    expect(await one.refresh(storage)).toEqual([`remove ${stopOrder}`, 'reload the unit files of systemd']);
+    const testNode = machine();
+    await testNode.install(storage);
+    expect(await testNode.refresh(storage)).toEqual([]);
+    testNode.tree.put(cibPath, cib(primitive('store', 'systemd:store')));
+    expect(await testNode.refresh(storage)).toEqual([`remove ${stopOrder}`, 'reload the unit files of systemd']);
   });
 
   test('leaves a file of the same name that muster has not written', async () => {
-    const one = machine();
-    one.tree.put(generatedDropIn('sshd.service'), '[Unit]\n');
-    expect(await one.refresh(config())).toEqual([]);
+    const testNode = machine();
+    testNode.tree.put(generatedDropIn('sshd.service'), '[Unit]\n');
+    expect(await testNode.refresh(config())).toEqual([]);
   });
 
   const running: FakeUnit = { activeState: 'active' };
@@ -135,64 +135,67 @@ describe('a refresh', () => {
     ['it is about to start', running, { job: { id: 7, type: 'start' } }, false],
     ['its unit is masked', running, { loadState: 'masked' }, false],
   ])('puts the order in force only where it is missing: %s', async (_, pacemaker, own, isStarted) => {
-    const one = machine({ 'pacemaker.service': pacemaker, 'muster-stop-order.service': own });
-    await one.refresh(storage);
-    expect(one.systemd.calls.includes('start muster-stop-order.service')).toBe(isStarted);
+    const testNode = machine({ 'pacemaker.service': pacemaker, 'muster-stop-order.service': own });
+    await testNode.refresh(storage);
+    expect(testNode.systemd.calls.includes('start muster-stop-order.service')).toBe(isStarted);
   });
 
   test('muster install puts the order in force under a running pacemaker', async () => {
-    const one = machine({ 'pacemaker.service': { ...running, unitFileState: 'enabled' } });
-    await one.install(storage);
-    expect(one.systemd.calls).toContain('start muster-stop-order.service');
+    const testNode = machine({ 'pacemaker.service': { ...running, unitFileState: 'enabled' } });
+    await testNode.install(storage);
+    expect(testNode.systemd.calls).toContain('start muster-stop-order.service');
   });
 });
 
 describe('plan --fix on a node without muster install', () => {
   test('writes the stop order and its units, once, and uninstall takes them away', async () => {
-    const one = machine();
-    const before = one.disk();
-    expect(await one.fix(storage)).toEqual([
+    const testNode = machine();
+    const before = testNode.disk();
+    expect(await testNode.fix(storage)).toEqual([
       `write ${unitFolder}/muster-stop-order.target (a unit of muster)`,
       `write ${unitFolder}/muster-stop-order.service (a unit of muster)`,
       'enable muster-stop-order.service',
       `write ${stopOrder} (the stop order)`,
       'reload the unit files of systemd',
     ]);
-    expect(await one.fix(storage)).toEqual([]);
-    expect([one.enabledUnits(), await hasDropIns(one.tree)]).toEqual([distribution, true]);
-    await one.uninstall();
-    expect(one.disk()).toEqual(before);
+    expect(await testNode.fix(storage)).toEqual([]);
+    expect([testNode.enabledUnits(), await hasDropIns(testNode.tree)]).toEqual([distribution, true]);
+    await testNode.uninstall();
+    expect(testNode.disk()).toEqual(before);
   });
 
   test('uses the units of a package, and an upgrade does not install muster then', async () => {
-    const one = machine();
-    one.usePackage();
-    expect((await one.fix(storage))[0]).toBe('enable muster-stop-order.service');
-    expect([await one.migrate(storage), one.enabledUnits()]).toEqual([[], distribution]);
+    const testNode = machine();
+    testNode.usePackage();
+    expect((await testNode.fix(storage))[0]).toBe('enable muster-stop-order.service');
+    expect([await testNode.migrate(storage), testNode.enabledUnits()]).toEqual([[], distribution]);
   });
 
   test('changes nothing if nothing has to stop later', async () => {
-    const one = machine();
-    expect([await one.fix(config()), one.changes, await hasDropIns(one.tree)]).toEqual([[], [], false]);
+    const testNode = machine();
+    expect([await testNode.fix(config()), testNode.changes, await hasDropIns(testNode.tree)]).toEqual([[], [], false]);
   });
 
   test('leaves no other drop-in that uninstall overlooks', async () => {
-    const one = machine();
-    await one.fix(config('fallback: hold'));
-    expect(tracesOfMuster(one)).toHaveLength(1);
-    await one.uninstall();
-    expect(tracesOfMuster(one)).toEqual([]);
+    const testNode = machine();
+    await testNode.fix(config('fallback: hold'));
+    expect(tracesOfMuster(testNode)).toHaveLength(1);
+    await testNode.uninstall();
+    expect(tracesOfMuster(testNode)).toEqual([]);
   });
 
   test('is finished by a second run if it was killed', async () => {
     const instants = await killedEverywhere(
       machine,
-      one => one.fix(storage),
-      async one => {
-        await one.fix(storage);
-        expect([await writtenStopOrder(one.tree), await hasDropIns(one.tree)]).toEqual([['store.service'], true]);
-        await one.uninstall();
-        expect(tracesOfMuster(one)).toEqual([]);
+      testNode => testNode.fix(storage),
+      async testNode => {
+        await testNode.fix(storage);
+        expect([await writtenStopOrder(testNode.tree), await hasDropIns(testNode.tree)]).toEqual([
+          ['store.service'],
+          true,
+        ]);
+        await testNode.uninstall();
+        expect(tracesOfMuster(testNode)).toEqual([]);
       },
     );
     expect(instants).toBeGreaterThan(5);
@@ -200,12 +203,14 @@ describe('plan --fix on a node without muster install', () => {
 
   test('replaces the stop order of an earlier muster, which would go stale', async () => {
     const earlier = nodeOf020('a package');
-    const one = machine();
-    one.tree.put(earlierStopOrder, earlier.tree.text(earlierStopOrder) ?? '');
+    const testNode = machine();
+    testNode.tree.put(earlierStopOrder, earlier.tree.text(earlierStopOrder) ?? '');
     const recorded = earlier.record()?.files.filter(({ path }) => path === earlierStopOrder) ?? [];
-    changeRecord(one, { schema: 'muster.install/1', complete: true, units: [], files: recorded });
-    expect(await one.fix(storage)).toContain(`remove ${earlierStopOrder}`);
-    expect(one.changes.indexOf(`write ${stopOrder}`)).toBeLessThan(one.changes.indexOf(`remove ${earlierStopOrder}`));
-    expect(JSON.stringify(one.record())).not.toContain(earlierStopOrder);
+    changeRecord(testNode, { schema: 'muster.install/1', complete: true, units: [], files: recorded });
+    expect(await testNode.fix(storage)).toContain(`remove ${earlierStopOrder}`);
+    expect(testNode.changes.indexOf(`write ${stopOrder}`)).toBeLessThan(
+      testNode.changes.indexOf(`remove ${earlierStopOrder}`),
+    );
+    expect(JSON.stringify(testNode.record())).not.toContain(earlierStopOrder);
   });
 });

@@ -24,10 +24,10 @@ test.each([
   expect(node.commands.filter(command => !command.includes('systemctl --root=/ '))).toEqual([]);
   await killedEverywhere(
     () => nodeOf('a package'),
-    one => one.migrate(siteFile),
-    async one => {
-      if (one.tree.text(earlierStopOrder) !== undefined) return;
-      expect([await writtenStopOrder(one.tree), one.systemd.stateOf('muster-stop-order.service')]).toEqual([
+    testNode => testNode.migrate(siteFile),
+    async testNode => {
+      if (testNode.tree.text(earlierStopOrder) !== undefined) return;
+      expect([await writtenStopOrder(testNode.tree), testNode.systemd.stateOf('muster-stop-order.service')]).toEqual([
         units,
         'enabled',
       ]);

@@ -55,7 +55,8 @@ export function originTest(cib: Cib, { provided }: NodeEvidence): (path: string,
     // another resource.
     const others = provided.filter(({ by }) => by.id !== id);
     if (afterAttaching.has(id) || path.startsWith('/dev/drbd')) return { is: 'cluster' };
-    if (others.some(each => isBelow(path, each) || isInVolumeGroup(path, each.by))) return { is: 'cluster' };
+    if (others.some(provision => isBelow(path, provision) || isInVolumeGroup(path, provision.by)))
+      return { is: 'cluster' };
 
     if (anonymous.test(path) && bringing.some(other => other.id !== id)) return { is: 'hidden' };
     const suspect = afterUnknown.get(id) ?? attaching[0]?.id;

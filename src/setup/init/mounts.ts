@@ -21,7 +21,9 @@ const virtual = new Set(['swap', 'tmpfs', 'proc', 'sysfs', 'devpts', 'devtmpfs',
 const onAccess = 'systemd mounts it at the first access';
 
 export function fstabPart(evidence: NodeEvidence): Part {
-  const mounts = readFstab(evidence.fstab).filter(one => one.unit && !virtual.has(one.type) && !isThereBefore(one));
+  const mounts = readFstab(evidence.fstab).filter(
+    mount => mount.unit && !virtual.has(mount.type) && !isThereBefore(mount),
+  );
   const checked = mounts.map(mount => ({ mount, because: whyLeftOut(mount, evidence) }));
   const wanted = checked.filter(({ because }) => because === undefined).map(({ mount }) => mount);
   const automounts = checked.filter(({ because }) => because === onAccess).map(({ mount }) => mount);

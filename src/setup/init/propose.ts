@@ -87,7 +87,7 @@ function merged(parts: readonly Part[]): Part[] {
   };
 
   const settled = (proposal: Proposal): Proposal => {
-    const limit = Math.max(...(alike.get(keyOf(proposal)) ?? []).map(one => one.limit));
+    const limit = Math.max(...(alike.get(keyOf(proposal)) ?? []).map(duplicate => duplicate.limit));
     const after = [...new Set(proposal.after)].flatMap(key => nameByKey.get(key) ?? []);
     return { ...proposal, limit, fields: after.length > 0 ? { ...proposal.fields, after } : proposal.fields };
   };

@@ -43,18 +43,20 @@ export function shortened(part: Part): Part {
   const all = [...patternsOf(devices), ...others];
   const kept = all.filter(({ limit }, place) => place < mostEntries || limit === limits.required);
   const because = 'this file has to stay short; add it if the cluster needs it';
-  const dropped = all.filter(one => !kept.includes(one)).map(one => ({ thing: thingOf(one), because }));
+  const dropped = all
+    .filter(proposal => !kept.includes(proposal))
+    .map(proposal => ({ thing: thingOf(proposal), because }));
   return { ...part, proposals: kept, remarks: [...(part.remarks ?? []), ...leftOutRemarks(dropped)] };
 }
 
 /** Removes duplicates among the proposed prerequisites, and keeps the one with the longest timeout. */
 function withoutRepeats(proposals: readonly Proposal[]): Proposal[] {
   const alike = [...Map.groupBy(proposals, keyOf).values()];
-  return alike.map(same => same.reduce((one, other) => (other.limit > one.limit ? other : one)));
+  return alike.map(same => same.reduce((longest, other) => (other.limit > longest.limit ? other : longest)));
 }
 
 function patternsOf(devices: readonly Proposal[]): Proposal[] {
-  const groups = Map.groupBy(devices, one => `${one.limit} ${familyOf(thingOf(one))}`);
+  const groups = Map.groupBy(devices, proposal => `${proposal.limit} ${familyOf(thingOf(proposal))}`);
   return [...groups.values()].flatMap(group => {
     const [first] = group;
     if (first === undefined || group.length === 1) return group;

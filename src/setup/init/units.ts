@@ -40,7 +40,7 @@ export function dropInPart(evidence: NodeEvidence, onDemand: readonly string[]):
   // Do not wait for a disabled unit that the drop-ins name only in After=. After= starts nothing, so that unit would
   // never become active.
   const idle = named.filter(({ unit }) => isIdle(evidence, unit) && !pulledIn.has(unit));
-  const wanted = named.filter(each => !idle.includes(each));
+  const wanted = named.filter(dependency => !idle.includes(dependency));
   const proposals = wanted.map(({ unit, path }) => proposalFor(unit, `named in ${path}`, evidence, mounts));
 
   const remarks = before.map(({ path, unit, value }) =>
@@ -53,7 +53,7 @@ export function dropInPart(evidence: NodeEvidence, onDemand: readonly string[]):
 
   const taken = [...new Set(settings.map(({ path }) => path))].map(path => {
     const sleeps = before.filter(setting => setting.path === path && isSleep(words(setting.value)));
-    const found = wanted.filter(each => each.path === path).map(({ unit }) => unit);
+    const found = wanted.filter(dependency => dependency.path === path).map(({ unit }) => unit);
     const waits = [...new Set(found), ...sleeps.map(({ value }) => `a sleep (${value})`)];
     return `${path}: ${waits.join(', ') || 'nothing to wait for'}`;
   });
@@ -62,7 +62,7 @@ export function dropInPart(evidence: NodeEvidence, onDemand: readonly string[]):
 
 function proposalFor(unit: string, reason: string, evidence: NodeEvidence, mounts: readonly Mount[]): Proposal {
   if (unitType(unit) === 'device') return deviceProposal(pathOfUnit(unit), { limit: limits.otherStorage, reason });
-  const mount = mounts.find(each => each.unit === unit)?.path;
+  const mount = mounts.find(entry => entry.unit === unit)?.path;
   if (mount !== undefined)
     return { name: nameFrom(mount.slice(1), 'mount'), fields: { mount }, limit: limits.otherStorage, reason };
 
@@ -79,8 +79,8 @@ function proposalFor(unit: string, reason: string, evidence: NodeEvidence, mount
 function unitsOf(key: string, values: readonly string[], mounts: readonly Mount[]): string[] {
   if (!ordering.has(key)) return [];
   if (!key.endsWith('MountsFor')) return values.map(name => completeUnitName(name));
-  const under = values.flatMap(each => simplifyPath(each) ?? []);
-  const found = mounts.filter(({ path }) => path !== '/' && under.some(each => `${each}/`.startsWith(`${path}/`)));
+  const under = values.flatMap(value => simplifyPath(value) ?? []);
+  const found = mounts.filter(({ path }) => path !== '/' && under.some(needed => `${needed}/`.startsWith(`${path}/`)));
   return found.flatMap(({ unit }) => unit ?? []);
 }
 
@@ -90,7 +90,7 @@ function isPrerequisite(name: string, evidence: NodeEvidence, mounts: readonly M
   if (mount) return whyLeftOut(mount, evidence) === undefined;
   if (unitType(name) === 'device') {
     const path = pathOfUnit(name);
-    return path.startsWith('/dev/') && !evidence.provided.some(each => isBelow(path, each));
+    return path.startsWith('/dev/') && !evidence.provided.some(provision => isBelow(path, provision));
   }
 
   const isThere = exists(evidence, name.replace(/@.*\./, '@.'));

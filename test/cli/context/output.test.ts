@@ -30,9 +30,9 @@ describe('--format json: stdout is one JSON document and nothing else', () => {
     ['report', 'muster.report/1', 0],
     ['report -q', 'muster.report/1', 0],
   ])('%s', async (command, schema, code) => {
-    const one = node();
-    await one.run('up', '-q');
-    const ended = await one.run(...command.split(' '), '--format', 'json');
+    const testNode = node();
+    await testNode.run('up', '-q');
+    const ended = await testNode.run(...command.split(' '), '--format', 'json');
     expect(ended.code).toBe(code);
     expect(ended.out.endsWith('}\n')).toBe(true);
     expect(JSON.parse(ended.out)).toMatchObject({ schema });
@@ -49,11 +49,11 @@ describe('--format json: stdout is one JSON document and nothing else', () => {
   });
 
   test('check tells of a prerequisite that can never be met at boot, if it was asked for', async () => {
-    const one = node(circular);
-    const { out } = await one.run('check', '--format', 'json');
+    const testNode = node(circular);
+    const { out } = await testNode.run('check', '--format', 'json');
     expect(JSON.parse(out)).toMatchObject({ findings: [{ code: 'deadlock', prerequisite: 'daemon' }] });
-    expect((await one.run('check', 'ready', '--format', 'json')).out).toContain('"findings": []');
-    expect((await one.run('check')).out).toMatch(/\n\nFindings\n  error    deadlock: prerequisite daemon/);
+    expect((await testNode.run('check', 'ready', '--format', 'json')).out).toContain('"findings": []');
+    expect((await testNode.run('check')).out).toMatch(/\n\nFindings\n  error    deadlock: prerequisite daemon/);
   });
 
   test('check looks at a prerequisite once, however often it is named, and gives these keys', async () => {
@@ -77,10 +77,10 @@ describe('--format json: stdout is one JSON document and nothing else', () => {
   });
 
   test('has no colours, whatever is asked for', async () => {
-    const one = node({ console: { outIsTerminal: true, errIsTerminal: true } });
-    await one.run('up', '-q');
+    const testNode = node({ console: { outIsTerminal: true, errIsTerminal: true } });
+    await testNode.run('up', '-q');
     for (const verb of ['up', 'check', 'plan', 'status', 'report']) {
-      expect((await one.run(verb, '--format', 'json', '--color', 'always')).out).not.toContain(escape);
+      expect((await testNode.run(verb, '--format', 'json', '--color', 'always')).out).not.toContain(escape);
     }
   });
 });
@@ -95,10 +95,10 @@ describe('results go to stdout, all else to stderr', () => {
   });
 
   test('check, plan, status and report have nothing to say on stderr', async () => {
-    const one = node();
-    await one.run('up');
+    const testNode = node();
+    await testNode.run('up');
     for (const verb of ['check', 'plan', 'status', 'report']) {
-      const { out, err } = await one.run(verb);
+      const { out, err } = await testNode.run(verb);
       expect([out.length > 0, err]).toEqual([true, '']);
     }
   });
@@ -116,12 +116,12 @@ describe('results go to stdout, all else to stderr', () => {
   });
 
   test('-q: nothing but the exit status', async () => {
-    const one = node(unmet);
-    expect(await one.run('up', '-q')).toEqual({ code: 124, out: '', err: '' });
+    const testNode = node(unmet);
+    expect(await testNode.run('up', '-q')).toEqual({ code: 124, out: '', err: '' });
     for (const verb of ['plan', 'status', 'report'])
-      expect(await one.run(verb, '-q')).toEqual({ code: 0, out: '', err: '' });
-    expect(await one.run('check', '-q')).toEqual({ code: 1, out: '', err: '' });
-    expect((await one.run('check', '-q', 'nothing')).err).toContain('no such prerequisite: nothing (');
+      expect(await testNode.run(verb, '-q')).toEqual({ code: 0, out: '', err: '' });
+    expect(await testNode.run('check', '-q')).toEqual({ code: 1, out: '', err: '' });
+    expect((await testNode.run('check', '-q', 'nothing')).err).toContain('no such prerequisite: nothing (');
   });
 
   test('-v: every event of the run as JSON on stderr, and every prerequisite in the report', async () => {
@@ -168,10 +168,10 @@ describe('colours', () => {
     ['always, in a pipe', {}, ['--color', 'always'], true],
     ['always, against NO_COLOR', { environment: { NO_COLOR: '1' } }, ['--color', 'always'], true],
   ])('%s', async (_, console, argv, coloured) => {
-    const one = node({ console });
-    await one.run('up', '-q');
+    const testNode = node({ console });
+    await testNode.run('up', '-q');
     for (const verb of ['check', 'status', 'report']) {
-      expect((await one.run(verb, ...argv)).out.includes(escape)).toBe(coloured);
+      expect((await testNode.run(verb, ...argv)).out.includes(escape)).toBe(coloured);
     }
   });
 
@@ -193,8 +193,8 @@ describe('the command that explains the messages', () => {
   });
 
   test('names the problems of the file', async () => {
-    const one = node({ file: 'version: 1\nservcies: []\n', console: { errIsTerminal: true } });
-    expect((await one.run('up')).err).toMatch(/\nmore: muster explain unknown-key file-invalid\n$/);
+    const testNode = node({ file: 'version: 1\nservcies: []\n', console: { errIsTerminal: true } });
+    expect((await testNode.run('up')).err).toMatch(/\nmore: muster explain unknown-key file-invalid\n$/);
   });
 
   test.each<[string, Partial<CliContext['console']>, string[]]>([

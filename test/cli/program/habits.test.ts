@@ -24,26 +24,26 @@ test.each([
   'up',
   ...['text', 'json', 'html', 'svg', 'junit'].map(format => `report --format ${format}`),
 ])('muster %s shows a description', async words => {
-  const one = node({ file: described });
-  await one.run('up');
-  expect((await one.run(...words.split(' '))).out).toContain('Orders');
+  const testNode = node({ file: described });
+  await testNode.run('up');
+  expect((await testNode.run(...words.split(' '))).out).toContain('Orders');
 });
 
 test('a terminal gets no line that it would break inside a word', async () => {
-  const one = node({
+  const testNode = node({
     file: 'version: 1\nprerequisites: { a: { tcp: "fd00::12:3260" } }\n',
     console: { errIsTerminal: true, columns: () => 40 },
   });
-  const { err } = await one.run('check');
+  const { err } = await testNode.run('check');
   const lines = err.split('\n').filter(line => !line.includes(' | '));
   expect(lines.length).toBeGreaterThan(4);
   expect(lines.filter(line => line.length > 40)).toEqual([]);
 });
 
 test('a wait is named by the reason that filled most of it', async () => {
-  const one = node({ file: 'version: 1\nprerequisites: { data: { path: /srv/data, type: socket } }\n' });
-  const { clock, files } = one.world.host;
-  const run = await one.begin('up');
+  const testNode = node({ file: 'version: 1\nprerequisites: { data: { path: /srv/data, type: socket } }\n' });
+  const { clock, files } = testNode.world.host;
+  const run = await testNode.begin('up');
   await clock.advance(21_000);
   files.put('/srv/data');
   await clock.advance(2000);

@@ -39,7 +39,7 @@ describe('--help', () => {
     const program = parser();
     for (const example of examples) {
       const words = /muster ((?:[\w.-]+ ?)+)/.exec(example)?.[1]?.trim().split(' ') ?? [];
-      const command = program.commands.find(one => one.name() === words[0]);
+      const command = program.commands.find(candidate => candidate.name() === words[0]);
       expect(command?.name()).toBe(verb);
       const { unknown } = command?.parseOptions(words.slice(1)) ?? { unknown: ['?'] };
       expect(unknown).toEqual([]);

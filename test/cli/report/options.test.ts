@@ -11,9 +11,9 @@ const folder = '/var/lib/muster/boots';
 
 /** With these records, the oldest first. */
 function withRecords(records: readonly BootRecord[], options?: NodeOptions) {
-  const one = node(options);
-  for (const each of records) one.stores.put(`${folder}/${each.bootId}.json`, JSON.stringify(each));
-  return one;
+  const testNode = node(options);
+  for (const boot of records) testNode.stores.put(`${folder}/${boot.bootId}.json`, JSON.stringify(boot));
+  return testNode;
 }
 
 const late = inBoot(2, reportOf(runs.lateBoot()));
@@ -72,18 +72,18 @@ describe('muster report of a run that is named', () => {
   });
 
   test('counts from this boot once a run of it has ended', async () => {
-    const one = withRecords(threeBoots);
-    await one.world.host.clock.advance(1000);
-    await one.run('up');
-    expect((await one.run('report', '--boot', '0')).out).toMatch(/^READY after \S+ on n1/);
-    expect((await one.run('report', '--boot', '-1')).out).toMatch(/^HELD /);
-    expect((await one.run('report', '--boot', bootId.slice(0, 8))).out).toMatch(/^READY after \S+ on n1/);
+    const testNode = withRecords(threeBoots);
+    await testNode.world.host.clock.advance(1000);
+    await testNode.run('up');
+    expect((await testNode.run('report', '--boot', '0')).out).toMatch(/^READY after \S+ on n1/);
+    expect((await testNode.run('report', '--boot', '-1')).out).toMatch(/^HELD /);
+    expect((await testNode.run('report', '--boot', bootId.slice(0, 8))).out).toMatch(/^READY after \S+ on n1/);
   });
 
   test('of a folder that cannot be read says so, and who can', async () => {
-    const one = withRecords(threeBoots, { system: { userId: 1000 } });
-    one.stores.fail(folder, 'EACCES: permission denied');
-    expect(await one.run('report')).toEqual({
+    const testNode = withRecords(threeBoots, { system: { userId: 1000 } });
+    testNode.stores.fail(folder, 'EACCES: permission denied');
+    expect(await testNode.run('report')).toEqual({
       code: 1,
       out: '',
       err: `muster: reports-unreadable: the reports in ${folder} cannot be read: EACCES: permission denied; try as root\n`,
@@ -94,11 +94,11 @@ describe('muster report of a run that is named', () => {
 describe('muster report for other programs', () => {
   test('is a JUnit file or metrics, -q or not', async () => {
     for (const quiet of [[], ['-q']]) {
-      const one = withRecords(threeBoots);
-      const junit = await one.run('report', '--format', 'junit', '--boot', '-3', ...quiet);
+      const testNode = withRecords(threeBoots);
+      const junit = await testNode.run('report', '--format', 'junit', '--boot', '-3', ...quiet);
       expect([junit.code, junit.err]).toEqual([0, '']);
       expect(readJunit(junit.out).children).toHaveLength(3);
-      const prometheus = await one.run('report', '--format', 'prometheus', '--boot', '-3', ...quiet);
+      const prometheus = await testNode.run('report', '--format', 'prometheus', '--boot', '-3', ...quiet);
       expect([prometheus.code, prometheus.err]).toEqual([0, '']);
       expect(readExposition(prometheus.out).get('muster_run_exit_code')?.samples).toEqual([{ labels: {}, value: 0 }]);
     }
@@ -159,19 +159,19 @@ describe('muster report --list', () => {
     const full = node();
     await full.world.host.clock.advance(60_000);
     await full.run('up');
-    const one = withRecords(threeBoots);
-    one.stores.put('/run/muster/state.json', full.stores.text('/run/muster/state.json') ?? '');
-    one.stores.put(`${folder}/00000000-6f6e-4c1d-9a55-0d0c5c0e7a11.json`, 'damaged');
-    const { out, err } = await one.run('report', '--list');
+    const testNode = withRecords(threeBoots);
+    testNode.stores.put('/run/muster/state.json', full.stores.text('/run/muster/state.json') ?? '');
+    testNode.stores.put(`${folder}/00000000-6f6e-4c1d-9a55-0d0c5c0e7a11.json`, 'damaged');
+    const { out, err } = await testNode.run('report', '--list');
     expect(out.split('\n')[1]).toMatch(/^ +0 +3f1a9b52 +1 .* hand +ready /);
     expect(err).toMatch(/^muster: record-skipped: 00000000-\S+ is skipped: .*damaged\n$/);
   });
 
   test('tells of a run in progress, which has no report yet', async () => {
-    const one = withRecords(threeBoots, { file: 'version: 1\nprerequisites: { data: { path: /srv/data } }\n' });
-    const run = await one.begin('up');
-    await one.world.host.clock.advance(1000);
-    const { code, err } = await one.run('report', '--list');
+    const testNode = withRecords(threeBoots, { file: 'version: 1\nprerequisites: { data: { path: /srv/data } }\n' });
+    const run = await testNode.begin('up');
+    await testNode.world.host.clock.advance(1000);
+    const { code, err } = await testNode.run('report', '--list');
     expect([code, err]).toEqual([
       0,
       expect.stringMatching(
@@ -190,8 +190,8 @@ describe('muster report --compare', () => {
   );
 
   test('compares with the boot before, whatever was started by hand since', async () => {
-    const one = withRecords([...goodBoots, record(7, inBoot(7), inBoot(7, reportOf(runs.allUpAlready())))]);
-    const { code, out, err } = await one.run('report', '--compare');
+    const testNode = withRecords([...goodBoots, record(7, inBoot(7), inBoot(7, reportOf(runs.allUpAlready())))]);
+    const { code, out, err } = await testNode.run('report', '--compare');
     expect([code, err]).toEqual([0, '']);
     expect(out).toMatch(/^READY on alpha: boot -1 \(a1b2c307\), .* by\s+systemd\n {2}against: boot -2 /);
     expect(out).toContain(': no notable difference\n');

@@ -8,30 +8,30 @@ import { configFile, node, type NodeOptions } from '../support/node.ts';
 /** A node with a ring and a CIB, and what init writes there. */
 function fresh(options: NodeOptions = { file: undefined }) {
   const tree = memoryTree(() => undefined);
-  const one = node({ ...options, tree });
-  const { files } = one.world.host;
+  const testNode = node({ ...options, tree });
+  const { files } = testNode.world.host;
   files.put('/proc/sys/kernel/hostname', { text: 'n1\n' });
   files.put('/etc/corosync/corosync.conf', {
     text: 'nodelist {\n  node {\n    name: n1\n    ring0_addr: 10.77.0.11\n  }\n}\n',
   });
-  return { one, tree };
+  return { testNode, tree };
 }
 
 describe('muster init', () => {
   test('writes a file, says on stderr what it took from where, and starts nothing', async () => {
-    const { one, tree } = fresh();
-    const { code, out, err } = await one.run('init');
+    const { testNode, tree } = fresh();
+    const { code, out, err } = await testNode.run('init');
     expect([code, out]).toEqual([0, '']);
     expect(err).toMatch(/^\/etc\/corosync\/corosync\.conf: nodes n1; muster reads the ring addresses there/);
     expect(err).toMatch(/\nwrote \/etc\/muster\/muster\.yaml; add .* then: muster plan\n/);
     expect(err).toMatch(/starts without it after 5min\n.*: muster init --force --require-storage\n$/);
     expect(tree.text(configFile)).toContain('from the configuration of n1');
-    expect([one.requests(), one.connections.open]).toEqual([[], 0]);
+    expect([testNode.requests(), testNode.connections.open]).toEqual([[], 0]);
   });
 
   test('--stdout prints the same and writes nothing, also beside a file and without root', async () => {
-    const { one, tree } = fresh();
-    await one.run('init');
+    const { testNode, tree } = fresh();
+    await testNode.run('init');
     const beside = fresh({ system: { userId: 1000 } });
     const { code, out } = await beside.one.run('init', '--stdout');
     expect([code, out]).toEqual([0, tree.text(configFile)]);
@@ -39,13 +39,13 @@ describe('muster init', () => {
   });
 
   test('replaces no file that is there, unless it is forced to', async () => {
-    const { one, tree } = fresh({});
-    const { code, out, err } = await one.run('init');
+    const { testNode, tree } = fresh({});
+    const { code, out, err } = await testNode.run('init');
     expect([code, out, tree.content.size]).toEqual([2, '', 0]);
     expect(err).toBe(
       'muster: file-exists: /etc/muster/muster.yaml already exists and was not changed; to replace it: muster init --force; to compare first: muster init --stdout\n',
     );
-    expect((await one.run('init', '--force', '--quiet')).code).toBe(0);
+    expect((await testNode.run('init', '--force', '--quiet')).code).toBe(0);
     expect(tree.text(configFile)).toContain('from the configuration of n1');
   });
 
@@ -69,22 +69,22 @@ describe('muster init', () => {
   });
 
   test('writes another file when that is named', async () => {
-    const { one, tree } = fresh({});
-    expect((await one.run('init', '-c', 'site.yaml')).code).toBe(0);
+    const { testNode, tree } = fresh({});
+    expect((await testNode.run('init', '-c', 'site.yaml')).code).toBe(0);
     expect([...tree.content.keys()]).toEqual(['/root/site.yaml']);
   });
 
   test('needs root to write, and says what does not', async () => {
-    const { one, tree } = fresh({ file: undefined, system: { userId: 1000 } });
-    const { code, err } = await one.run('init');
+    const { testNode, tree } = fresh({ file: undefined, system: { userId: 1000 } });
+    const { code, err } = await testNode.run('init');
     expect([code, tree.content.size]).toEqual([2, 0]);
     expect(err).toMatch(/run it as root, or only look with: muster init --stdout\n$/);
   });
 
   test('says that systemd does not answer, and writes what else it found', async () => {
-    const { one, tree } = fresh();
-    one.world.systemd.loseBus();
-    const { code, err } = await one.run('init');
+    const { testNode, tree } = fresh();
+    testNode.world.systemd.loseBus();
+    const { code, err } = await testNode.run('init');
     expect(code).toBe(0);
     expect(err).toMatch(/\nthe unit files of systemd: cannot be read \(systemd cannot be reached/);
     expect(tree.text(configFile)).toContain('from the configuration of n1');

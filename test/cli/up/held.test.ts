@@ -10,9 +10,9 @@ function crashed(options: NodeOptions = {}): CliNode {
     remainAfterExit: true,
     unitFileState: 'enabled',
   } as const;
-  const one = node({ file, units: [guard, { name: 'muster.service', unitFileState: 'enabled' }], ...options });
-  one.stores.put('/var/lib/muster/guard/running', 'run-1\n');
-  return one;
+  const testNode = node({ file, units: [guard, { name: 'muster.service', unitFileState: 'enabled' }], ...options });
+  testNode.stores.put('/var/lib/muster/guard/running', 'run-1\n');
+  return testNode;
 }
 
 test('says the reason and the advice once', async () => {
@@ -24,12 +24,12 @@ test('says the reason and the advice once', async () => {
 
 test('a boot that was held counts the hold, and names the release', async () => {
   const identity = () => ({ host: 'n1', bootId, trigger: 'boot' as const, pid: 401, version: '0.1.0' });
-  const one = crashed({ system: { identity } });
-  await one.run('up');
-  await one.world.host.clock.advance(7_200_000);
-  await one.run('release');
-  await one.run('up');
-  expect((await one.run('report')).out.replace(/\s+/g, ' ')).toMatch(
+  const testNode = crashed({ system: { identity } });
+  await testNode.run('up');
+  await testNode.world.host.clock.advance(7_200_000);
+  await testNode.run('release');
+  await testNode.run('up');
+  expect((await testNode.run('report')).out.replace(/\s+/g, ' ')).toMatch(
     /^READY after 2h on .* waited: 2h for a release: .*not stopped in order.* until: .* with muster release /,
   );
 });

@@ -8,18 +8,18 @@ const file = 'version: 1\ndeadline: 10s\nrejoin: { pause: 1min }\nprerequisites:
 
 /** Process 1 began 1000 s after the kernel, as in a container. */
 function booted(seconds: number, mark?: 'running' | 'clean'): CliNode {
-  const one = node({
+  const testNode = node({
     file,
     units: [{ name: 'muster-guard.service', type: 'oneshot', remainAfterExit: true, unitFileState: 'enabled' }],
   });
-  one.world.host.files.put('/proc/uptime', { text: `${1000 + seconds}.00 7.00\n` });
-  one.world.host.files.put('/proc/1/stat', { text: `1 (a) b) S ${'0 '.repeat(18)}100000 5 6\n` });
-  if (mark) one.stores.put(`${folder}/${mark}`, 'run-1\n');
-  return one;
+  testNode.world.host.files.put('/proc/uptime', { text: `${1000 + seconds}.00 7.00\n` });
+  testNode.world.host.files.put('/proc/1/stat', { text: `1 (a) b) S ${'0 '.repeat(18)}100000 5 6\n` });
+  if (mark) testNode.stores.put(`${folder}/${mark}`, 'run-1\n');
+  return testNode;
 }
 
-async function up(one: CliNode): Promise<Report> {
-  return JSON.parse((await one.run('up', '--format', 'json')).out) as Report;
+async function up(testNode: CliNode): Promise<Report> {
+  return JSON.parse((await testNode.run('up', '--format', 'json')).out) as Report;
 }
 
 test.each([
@@ -32,30 +32,30 @@ test.each([
 });
 
 test('it pauses if the records cannot be read', async () => {
-  const one = booted(15);
-  one.stores.fail(folder, 'EIO');
-  expect(await up(one)).toMatchObject({ outcome: 'ready', gateMs: 45_000 });
+  const testNode = booted(15);
+  testNode.stores.fail(folder, 'EIO');
+  expect(await up(testNode)).toMatchObject({ outcome: 'ready', gateMs: 45_000 });
 });
 
 test('prerequisites have the whole deadline after the pause', async () => {
-  const one = booted(15, 'running');
-  one.world.host.files.remove('/srv/ready');
-  const { outcome, events } = await up(one);
+  const testNode = booted(15, 'running');
+  testNode.world.host.files.remove('/srv/ready');
+  const { outcome, events } = await up(testNode);
   expect([outcome, events.find(({ type }) => type === 'prerequisite-late')?.at]).toEqual(['late', 55_000]);
 });
 
 test('plan, status and report name the pause', async () => {
-  const one = booted(15, 'running');
-  expect((await one.run('plan')).out).toMatch(/^Pause until 1min after the boot/m);
-  const running = await one.begin('up');
-  await one.world.host.clock.advance(20_000);
-  expect((await one.run('status')).out).toContain('pause after a crash or fencing (rejoin), 25s left');
+  const testNode = booted(15, 'running');
+  expect((await testNode.run('plan')).out).toMatch(/^Pause until 1min after the boot/m);
+  const running = await testNode.begin('up');
+  await testNode.world.host.clock.advance(20_000);
+  expect((await testNode.run('status')).out).toContain('pause after a crash or fencing (rejoin), 25s left');
   expect((await running.end()).out).toMatch(/45s.*pause after a crash/);
 });
 
 test('a start by an administrator ends the pause', async () => {
-  const one = booted(15, 'running');
-  one.world.host.clock.schedule(5000, () => one.world.systemd.administrator.start('pacemaker.service'));
-  const { outcome, durationMs } = await up(one);
+  const testNode = booted(15, 'running');
+  testNode.world.host.clock.schedule(5000, () => testNode.world.systemd.administrator.start('pacemaker.service'));
+  const { outcome, durationMs } = await up(testNode);
   expect([outcome, durationMs < 15_000]).toEqual(['ready', true]);
 });

@@ -14,73 +14,73 @@ const guard = {
 const boot = { name: 'muster.service', unitFileState: 'enabled' } as const;
 
 function crashed({ mark = 'run-1\n', ...options }: NodeOptions & { readonly mark?: string } = {}) {
-  const one = node({ file: hold, units: [guard, boot], ...options });
-  one.stores.put(`${folder}/running`, mark);
-  return one;
+  const testNode = node({ file: hold, units: [guard, boot], ...options });
+  testNode.stores.put(`${folder}/running`, mark);
+  return testNode;
 }
 
-const recordOf = (one: ReturnType<typeof node>) =>
-  JSON.parse(one.stores.text(`${folder}/record.json`) ?? 'null') as Record<string, unknown> | null;
+const recordOf = (testNode: ReturnType<typeof node>) =>
+  JSON.parse(testNode.stores.text(`${folder}/record.json`) ?? 'null') as Record<string, unknown> | null;
 
 describe('muster up on a node that crashed', () => {
   test('with hold ends 3, names the way on, and starts pcsd alone', async () => {
-    const one = crashed();
-    const { code, out } = await one.run('up');
+    const testNode = crashed();
+    const { code, out } = await testNode.run('up');
     expect(code).toBe(3);
     expect(out).toMatch(/^HELD .*on n1/);
     expect(out.replace(/\s+/g, ' ')).toContain('was not stopped in order');
     expect(out).toContain('muster release');
     expect(out.replace(/\s+/g, ' ')).toContain('after a power cut of the site, release each node');
-    expect(one.requests()).toEqual(['start pcsd']);
-    expect((await one.run('status')).out).toContain('muster release');
+    expect(testNode.requests()).toEqual(['start pcsd']);
+    expect((await testNode.run('status')).out).toContain('muster release');
   });
 
   test.each([3000, 60_000])(
     'where somebody starts corosync already, it is not left without pacemaker (%i ms)',
     async takes => {
-      const one = crashed({
+      const testNode = crashed({
         units: [{ ...guard, initially: 'active' }, boot],
         daemons: { corosync: { initially: 'starting', starts: [{ takes }] } },
       });
-      const { code } = await one.run('up');
-      expect([code, one.requests()]).toEqual([0, ['start pacemaker', 'start pcsd']]);
+      const { code } = await testNode.run('up');
+      expect([code, testNode.requests()]).toEqual([0, ['start pacemaker', 'start pcsd']]);
     },
   );
 
   test('nor is it where systemd holds that start back for long: the mark is of it, and of no crash', async () => {
     const slow = { name: 'slow.service', type: 'oneshot', initially: 'starting', timeoutStart: Infinity } as const;
-    const one = crashed({
+    const testNode = crashed({
       units: [{ ...guard, initially: 'active' }, boot, { ...slow, starts: [{ takes: 200_000 }] }],
       daemons: { corosync: { after: ['slow.service'] } },
     });
-    one.world.systemd.administrator.start('corosync.service');
-    const { code, out } = await one.run('up');
-    expect([code, one.world.isActive('pacemaker')], out).toEqual([0, true]);
+    testNode.world.systemd.administrator.start('corosync.service');
+    const { code, out } = await testNode.run('up');
+    expect([code, testNode.world.isActive('pacemaker')], out).toEqual([0, true]);
   });
 
   test('a dry run says the same, and writes nothing', async () => {
-    const one = crashed();
-    expect((await one.run('up', '--dry-run')).code).toBe(3);
-    expect(recordOf(one)).toBeNull();
+    const testNode = crashed();
+    expect((await testNode.run('up', '--dry-run')).code).toBe(3);
+    expect(recordOf(testNode)).toBeNull();
   });
 
   test('starts without rejoin, of which nothing is read or written', async () => {
-    const one = crashed({ file: 'version: 1\n' });
-    one.stores.fail(folder, 'EIO');
-    expect((await one.run('up')).code).toBe(0);
+    const testNode = crashed({ file: 'version: 1\n' });
+    testNode.stores.fail(folder, 'EIO');
+    expect((await testNode.run('up')).code).toBe(0);
   });
 
   test('a mark without a text, as a full disk leaves it, is a mark, and its release is its own', async () => {
-    const one = crashed({ mark: '' });
-    expect((await one.run('up')).code).toBe(3);
-    expect((await one.run('release')).code).toBe(0);
-    expect((await one.run('up')).code).toBe(0);
+    const testNode = crashed({ mark: '' });
+    expect((await testNode.run('up')).code).toBe(3);
+    expect((await testNode.run('release')).code).toBe(0);
+    expect((await testNode.run('up')).code).toBe(0);
   });
 
   test('both marks: the crash came between the two writes, and counts', async () => {
-    const one = crashed();
-    one.stores.put(`${folder}/clean`, 'run-0\n');
-    expect((await one.run('up')).code).toBe(3);
+    const testNode = crashed();
+    testNode.stores.put(`${folder}/clean`, 'run-0\n');
+    expect((await testNode.run('up')).code).toBe(3);
   });
 
   test("the user's own systemd manager has no guard", async () => {
@@ -99,20 +99,20 @@ describe('muster up on a node that crashed', () => {
 
   test('a stack that runs is nothing to judge', async () => {
     const active = { initially: 'active' } as const;
-    const one = crashed({ daemons: { corosync: active, pacemaker: active, pcsd: active } });
-    expect((await one.run('up')).code).toBe(0);
+    const testNode = crashed({ daemons: { corosync: active, pacemaker: active, pcsd: active } });
+    expect((await testNode.run('up')).code).toBe(0);
   });
 });
 
 describe('a guard that is still about to note how the stack was stopped', () => {
   test('is waited for', async () => {
-    const one = crashed({ units: [{ ...guard, initially: 'active', stopTakes: 2000 }, boot] });
-    await one.world.systemd.stop(guard.name);
-    one.world.host.clock.schedule(2000, () => {
-      void one.stores.files.remove(`${folder}/running`);
-      one.stores.put(`${folder}/clean`, 'run-1\n');
+    const testNode = crashed({ units: [{ ...guard, initially: 'active', stopTakes: 2000 }, boot] });
+    await testNode.world.systemd.stop(guard.name);
+    testNode.world.host.clock.schedule(2000, () => {
+      void testNode.stores.files.remove(`${folder}/running`);
+      testNode.stores.put(`${folder}/clean`, 'run-1\n');
     });
-    expect((await one.run('up')).code).toBe(0);
+    expect((await testNode.run('up')).code).toBe(0);
   });
 });
 
@@ -121,9 +121,9 @@ describe('what cannot be read or written', () => {
     ['hold refuses', hold, 3],
     ['start warns and goes on', limited, 0],
   ])('%s', async (_, file, exitCode) => {
-    const one = node({ file, units: [guard, boot] });
-    one.stores.fail(folder, 'ENOSPC: no space left on device');
-    const { code, out } = await one.run('up', '-v');
+    const testNode = node({ file, units: [guard, boot] });
+    testNode.stores.fail(folder, 'ENOSPC: no space left on device');
+    const { code, out } = await testNode.run('up', '-v');
     expect(code).toBe(exitCode);
     expect(out).toContain('ENOSPC');
     expect(out).toContain(`df ${folder}`);
@@ -131,23 +131,23 @@ describe('what cannot be read or written', () => {
   });
 
   test('a file in the place of its folder holds a dry run too', async () => {
-    const one = node({ file: hold, units: [guard, boot] });
-    one.world.host.files.put(folder);
-    expect((await one.run('up', '--dry-run')).code).toBe(3);
+    const testNode = node({ file: hold, units: [guard, boot] });
+    testNode.world.host.files.put(folder);
+    expect((await testNode.run('up', '--dry-run')).code).toBe(3);
   });
 
   test.each([
     ['hold refuses', hold, 3],
     ['start begins the count anew, and says so', limited, 0],
   ])('a damaged record: %s', async (_, file, exitCode) => {
-    const one = node({ file, units: [guard, boot] });
-    one.stores.put(`${folder}/record.json`, '{"schema":');
-    const { code, out } = await one.run('up', '-v');
+    const testNode = node({ file, units: [guard, boot] });
+    testNode.stores.put(`${folder}/record.json`, '{"schema":');
+    const { code, out } = await testNode.run('up', '-v');
     expect(code).toBe(exitCode);
     expect(out.replace(/\s+/g, ' ')).toContain('record.json, which counts the crashes of this node, is damaged');
     if (exitCode !== 3) return;
-    expect((await one.run('release')).code).toBe(0);
-    expect((await one.run('up')).code).toBe(0);
+    expect((await testNode.run('release')).code).toBe(0);
+    expect((await testNode.run('up')).code).toBe(0);
   });
 
   test.each([
@@ -165,20 +165,20 @@ describe('what cannot be read or written', () => {
 
 describe('the record', () => {
   test('says that a run waits while one does, and no more once it has ended', async () => {
-    const one = node({ file: limited.replace('/srv/ready', '/srv/data'), units: [guard, boot] });
-    const running = await one.begin('up');
-    await one.world.host.clock.advance(3000);
-    expect(recordOf(one)).toMatchObject({ waiting: bootId });
-    one.world.host.files.put('/srv/data');
+    const testNode = node({ file: limited.replace('/srv/ready', '/srv/data'), units: [guard, boot] });
+    const running = await testNode.begin('up');
+    await testNode.world.host.clock.advance(3000);
+    expect(recordOf(testNode)).toMatchObject({ waiting: bootId });
+    testNode.world.host.files.put('/srv/data');
     expect((await running.end()).code).toBe(0);
-    expect(recordOf(one)).toMatchObject({ waiting: null, unclean: [] });
+    expect(recordOf(testNode)).toMatchObject({ waiting: null, unclean: [] });
   });
 
   test('of a run that was interrupted does not either', async () => {
-    const one = node({ file: limited.replace('/srv/ready', '/srv/data'), units: [guard, boot] });
-    one.world.host.clock.schedule(1000, () => one.world.signal('SIGTERM'));
-    expect((await one.run('up')).code).toBe(143);
-    expect(recordOf(one)).toMatchObject({ waiting: null });
+    const testNode = node({ file: limited.replace('/srv/ready', '/srv/data'), units: [guard, boot] });
+    testNode.world.host.clock.schedule(1000, () => testNode.world.signal('SIGTERM'));
+    expect((await testNode.run('up')).code).toBe(143);
+    expect(recordOf(testNode)).toMatchObject({ waiting: null });
   });
 });
 
@@ -187,24 +187,28 @@ describe('a corosync that runs without its guard', () => {
   const running = { corosync: active, pacemaker: active, pcsd: active };
 
   test('gets it', async () => {
-    const one = node({ units: [guard, boot], daemons: running });
-    const { code, out } = await one.run('up');
-    expect([code, one.requests()]).toEqual([0, ['start muster-guard']]);
+    const testNode = node({ units: [guard, boot], daemons: running });
+    const { code, out } = await testNode.run('up');
+    expect([code, testNode.requests()]).toEqual([0, ['start muster-guard']]);
     expect(out).not.toContain('guard-failed');
   });
 
   test('a file in the place of its folder holds a dry run too', async () => {
-    const one = node({ file: hold, units: [guard, boot] });
-    one.world.host.files.put(folder);
-    expect((await one.run('up', '--dry-run')).code).toBe(3);
+    const testNode = node({ file: hold, units: [guard, boot] });
+    testNode.world.host.files.put(folder);
+    expect((await testNode.run('up', '--dry-run')).code).toBe(3);
   });
 
   test.each([
     ['with hold as an error', hold, 'error'],
     ['else as a warning', limited, 'warning'],
   ])('is told %s when it cannot', async (_, file, severity) => {
-    const one = node({ file, units: [{ ...guard, starts: [{ ends: { exitStatus: 1 } }] }, boot], daemons: running });
-    const { code, out } = await one.run('up', '--format', 'json');
+    const testNode = node({
+      file,
+      units: [{ ...guard, starts: [{ ends: { exitStatus: 1 } }] }, boot],
+      daemons: running,
+    });
+    const { code, out } = await testNode.run('up', '--format', 'json');
     expect(code).toBe(0);
     const { findings } = JSON.parse(out) as { findings: readonly SavedFinding[] };
     expect(findings).toContainEqual(expect.objectContaining({ code: 'guard-failed', severity }));
@@ -212,11 +216,11 @@ describe('a corosync that runs without its guard', () => {
 
   test('is told why, when its unit does not come to its end', async () => {
     const hangs = { ...guard, timeoutStart: Infinity, starts: [{ ends: 'never' }] } as const;
-    const one = node({ units: [hangs, boot], daemons: running });
-    const { code, out } = await one.run('up', '-v');
-    expect([code, one.requests()]).toEqual([0, ['start muster-guard']]);
+    const testNode = node({ units: [hangs, boot], daemons: running });
+    const { code, out } = await testNode.run('up', '-v');
+    expect([code, testNode.requests()]).toEqual([0, ['start muster-guard']]);
     expect(out.replace(/\s+/g, ' ')).toContain('it does not finish');
-    expect(one.world.host.clock.now()).toBeLessThan(60_000);
+    expect(testNode.world.host.clock.now()).toBeLessThan(60_000);
   });
 
   test('is told why, when the folder of its mark cannot be read or hangs', async () => {
@@ -236,51 +240,51 @@ describe('a corosync that runs without its guard', () => {
   });
 
   test('whose mark is gone is told as well', async () => {
-    const one = node({ units: [{ ...guard, initially: 'active' }, boot], daemons: running });
-    expect((await one.run('up', '-v')).out.replace(/\s+/g, ' ')).toContain(`its record in ${folder} is missing`);
-    one.stores.put(`${folder}/running`, 'run-1\n');
-    expect((await one.run('up', '-v')).out).not.toContain('guard-failed');
+    const testNode = node({ units: [{ ...guard, initially: 'active' }, boot], daemons: running });
+    expect((await testNode.run('up', '-v')).out.replace(/\s+/g, ' ')).toContain(`its record in ${folder} is missing`);
+    testNode.stores.put(`${folder}/running`, 'run-1\n');
+    expect((await testNode.run('up', '-v')).out).not.toContain('guard-failed');
   });
 
   test('is left alone where the guard is not installed or not enabled', async () => {
     for (const units of [[boot], [{ ...guard, unitFileState: 'disabled' } as const, boot]]) {
-      const one = node({ units, daemons: running });
-      expect((await one.run('up', '-v')).out).not.toContain('guard');
-      expect(one.requests()).toEqual([]);
+      const testNode = node({ units, daemons: running });
+      expect((await testNode.run('up', '-v')).out).not.toContain('guard');
+      expect(testNode.requests()).toEqual([]);
     }
   });
 });
 
 describe('muster release', () => {
   test('notes it, tells the journal who did so, and starts the boot unit', async () => {
-    const one = crashed({ console: { environment: { SUDO_USER: 'anna' } } });
+    const testNode = crashed({ console: { environment: { SUDO_USER: 'anna' } } });
     const text = 'anna released n1 (muster release), so it may rejoin the cluster';
     // Anything else that it runs is not installed, and told.
-    one.world.host.commands.answer(['systemd-cat', '--identifier=muster', '--priority=notice', 'echo', text], {
+    testNode.world.host.commands.answer(['systemd-cat', '--identifier=muster', '--priority=notice', 'echo', text], {
       exitCode: 0,
     });
-    await one.run('up');
-    const { code, out, err } = await one.run('release');
+    await testNode.run('up');
+    const { code, out, err } = await testNode.run('release');
     expect([code, err]).toEqual([0, '']);
     expect(out).toBe('released; muster.service is starting; see: muster status\n');
-    expect(one.requests().at(-1)).toBe('start muster');
-    expect(recordOf(one)).toMatchObject({ released: 'run-1', unclean: [] });
+    expect(testNode.requests().at(-1)).toBe('start muster');
+    expect(recordOf(testNode)).toMatchObject({ released: 'run-1', unclean: [] });
   });
 
   test('starts a boot unit anew that has ended well since', async () => {
-    const one = crashed({ units: [guard, { ...boot, initially: 'active' }] });
-    expect((await one.run('release')).code).toBe(0);
-    expect(one.requests()).toEqual(['stop muster', 'start muster']);
+    const testNode = crashed({ units: [guard, { ...boot, initially: 'active' }] });
+    expect((await testNode.run('release')).code).toBe(0);
+    expect(testNode.requests()).toEqual(['stop muster', 'start muster']);
   });
 
   test.each([
     ['a node that is not held', {}, undefined, 'nothing to release, because this node is not held'],
     ['a stack that runs', { daemons: { corosync: { initially: 'active' as const } } }, 'x', 'the cluster is running'],
   ])('of %s says so and changes nothing', async (_, options, mark, text) => {
-    const one = node({ file: hold, units: [guard, boot], ...options });
-    if (mark !== undefined) one.stores.put(`${folder}/running`, mark);
-    const { code, out } = await one.run('release');
-    expect([code, one.requests(), recordOf(one)]).toEqual([0, [], null]);
+    const testNode = node({ file: hold, units: [guard, boot], ...options });
+    if (mark !== undefined) testNode.stores.put(`${folder}/running`, mark);
+    const { code, out } = await testNode.run('release');
+    expect([code, testNode.requests(), recordOf(testNode)]).toEqual([0, [], null]);
     expect(out).toContain(text);
   });
 
@@ -305,14 +309,14 @@ describe('muster release', () => {
   });
 
   test('without the boot unit says how to start', async () => {
-    const one = crashed({ units: [guard] });
-    const { code, err } = await one.run('release');
+    const testNode = crashed({ units: [guard] });
+    const { code, err } = await testNode.run('release');
     expect([code, err]).toEqual([1, expect.stringContaining('muster install')]);
     expect(err).toContain('start it with: muster up');
     expect(err).toMatch(
       /^muster: release-untold: .*\nmuster: released-not-started: released, but muster\.service was not started: /,
     );
-    expect((await one.run('up')).code).toBe(0);
+    expect((await testNode.run('up')).code).toBe(0);
   });
 
   test.each([
@@ -324,8 +328,8 @@ describe('muster release', () => {
   });
 
   test('waits for no other run, and says that there is one', async () => {
-    const one = crashed();
-    one.locks.set('/run/muster/lock', '');
-    expect((await one.run('release')).code).toBe(75);
+    const testNode = crashed();
+    testNode.locks.set('/run/muster/lock', '');
+    expect((await testNode.run('release')).code).toBe(75);
   });
 });

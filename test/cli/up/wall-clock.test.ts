@@ -6,21 +6,29 @@ const waiting = 'version: 1\nprerequisites: { data: { path: /srv/data, timeout: 
 
 /** A run in which /srv/data comes after 40 s, and the wall clock is set 20 s before; its `muster status` 10 s after that. */
 async function runWithJump(jump: number) {
-  const one = node({ file: waiting });
-  const { clock, files } = one.world.host;
-  const run = await one.begin('up', '--format', 'json');
+  const testNode = node({ file: waiting });
+  const { clock, files } = testNode.world.host;
+  const run = await testNode.begin('up', '--format', 'json');
   await clock.advance(20_000);
   const wallTime = clock.wallTime.bind(clock);
   vi.spyOn(clock, 'wallTime').mockImplementation(() => new Date(wallTime().getTime() + jump));
   await clock.advance(10_000);
-  const status = (await one.run('status')).out;
+  const status = (await testNode.run('status')).out;
   await clock.advance(10_000);
   files.put('/srv/data');
   const { code, out, err } = await run.end();
-  const metrics = (await one.run('report', '--format', 'prometheus')).out;
+  const metrics = (await testNode.run('report', '--format', 'prometheus')).out;
   const began = Number(/^muster_run_start_time_seconds (.*)$/m.exec(metrics)?.[1]) * 1000;
-  const report = await one.run('report', '--format', 'json');
-  return { code, out, err, status, requests: one.requests(), report, bootedFor: began - clock.wallTime().getTime() };
+  const report = await testNode.run('report', '--format', 'json');
+  return {
+    code,
+    out,
+    err,
+    status,
+    requests: testNode.requests(),
+    report,
+    bootedFor: began - clock.wallTime().getTime(),
+  };
 }
 
 describe('a wall clock that is set while a run waits', () => {

@@ -40,38 +40,38 @@ describe.each(verbs)('muster %s', command => {
   const argv = command.split(' ');
 
   test.each(invalid)('tells of %s with its place, and touches nothing', async (_, text, problems) => {
-    const one = node({ file: text });
-    const before = one.locks.size;
-    const { code, out, err } = await one.run(...argv);
+    const testNode = node({ file: text });
+    const before = testNode.locks.size;
+    const { code, out, err } = await testNode.run(...argv);
     expect([code, out]).toEqual([78, '']);
     const told = err.split('\n').filter(line => line.startsWith(`${configFile}:`));
     expect(told.map(line => line.split(':').slice(1, 3).join(':'))).toEqual(problems.map(([place]) => place));
     problems.forEach(([, words], index) => expect(told[index]).toMatch(words));
     const count = problems.length === 1 ? '1 problem' : `${problems.length} problems`;
     expect(err).toContain(`\nmuster: file-invalid: ${count} in the prerequisites file: nothing was done\n`);
-    expect([one.requests(), one.stores.names(), one.locks.size]).toEqual([[], [], before]);
-    if (command !== 'install') expect(one.connections.open).toBe(0);
+    expect([testNode.requests(), testNode.stores.names(), testNode.locks.size]).toEqual([[], [], before]);
+    if (command !== 'install') expect(testNode.connections.open).toBe(0);
   });
 });
 
 test.each(verbs.filter(verb => verb !== 'install'))(
   'muster %s says which file is missing, and how to get one',
   async command => {
-    const one = node({ file: undefined });
-    const { code, err } = await one.run(...command.split(' '));
+    const testNode = node({ file: undefined });
+    const { code, err } = await testNode.run(...command.split(' '));
     expect(code).toBe(78);
     expect(err).toMatch(
       /^\/etc\/muster\/muster\.yaml:1:1: unreadable-file: there is no such file\n.*muster init.*--config FILE/s,
     );
-    expect([one.connections.open, one.stores.names(), one.locks.size]).toEqual([0, [], 0]);
+    expect([testNode.connections.open, testNode.stores.names(), testNode.locks.size]).toEqual([0, [], 0]);
   },
 );
 
 test('a file named on the command line is read from where one stands, and alone', async () => {
-  const one = node({ file: 'not: valid\n' });
-  one.world.host.files.put('/root/other.yaml', { text: 'version: 1\n' });
-  expect(await one.run('check', '-c', 'other.yaml')).toMatchObject({ code: 0, err: '' });
-  const { code, err } = await one.run('check', '--config', 'othr.yaml');
+  const testNode = node({ file: 'not: valid\n' });
+  testNode.world.host.files.put('/root/other.yaml', { text: 'version: 1\n' });
+  expect(await testNode.run('check', '-c', 'other.yaml')).toMatchObject({ code: 0, err: '' });
+  const { code, err } = await testNode.run('check', '--config', 'othr.yaml');
   expect([code, err]).toEqual([
     78,
     expect.stringContaining('/root/othr.yaml:1:1: unreadable-file: there is no such file'),
@@ -79,18 +79,20 @@ test('a file named on the command line is read from where one stands, and alone'
 });
 
 test('a drop-in with a mistake is named, beside the problems of the main file', async () => {
-  const one = node({ file: 'version: 1\nservice: []\n' });
-  one.world.host.files.put('/etc/muster/muster.d/10-san.yaml', { text: 'prerequisites: { san: { tcp: 3260 } }\n' });
-  const { code, err } = await one.run('up');
+  const testNode = node({ file: 'version: 1\nservice: []\n' });
+  testNode.world.host.files.put('/etc/muster/muster.d/10-san.yaml', {
+    text: 'prerequisites: { san: { tcp: 3260 } }\n',
+  });
+  const { code, err } = await testNode.run('up');
   expect(code).toBe(78);
   expect(err).toMatch(/^\/etc\/muster\/muster\.yaml:2:1: /);
   expect(err).toMatch(/^\/etc\/muster\/muster\.d\/10-san\.yaml:1:30: /m);
 });
 
 test('root obeys no file that others can write', async () => {
-  const one = node({ file: undefined });
-  one.world.host.files.put(configFile, { text: 'version: 1\n', mode: 0o666 });
-  const { code, err } = await one.run('up');
+  const testNode = node({ file: undefined });
+  testNode.world.host.files.put(configFile, { text: 'version: 1\n', mode: 0o666 });
+  const { code, err } = await testNode.run('up');
   expect([code, err]).toEqual([78, expect.stringContaining('to fix it: chmod go-w /etc/muster/muster.yaml')]);
   expect((await node({ system: { userId: 1000 } }).run('check')).code).toBe(0);
 });

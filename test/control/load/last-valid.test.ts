@@ -13,16 +13,16 @@ function machine(options: { readonly file?: string } = {}) {
   const common = { tellConsole: (line: string) => Promise.resolve(void told.push(line)) };
   let trigger: 'boot' | 'manual' = 'manual';
   const identity = () => ({ host: 'n1', bootId: 'b', trigger, pid: 401, version: '0.1.0' });
-  const one = node({ ...options, tree, system: { ...common, identity } });
-  const { files } = one.world.host;
+  const testNode = node({ ...options, tree, system: { ...common, identity } });
+  const { files } = testNode.world.host;
   const run = (by: typeof trigger, ...argv: string[]) => {
     trigger = by;
-    return one.run(...argv);
+    return testNode.run(...argv);
   };
   return {
     tree,
     told,
-    one,
+    testNode,
     files,
     boot: () => run('boot', 'up'),
     byHand: (...argv: string[]) => run('manual', ...argv),
@@ -70,7 +70,7 @@ test.each([
 });
 
 test('a drop-in that was deleted does not come back', async () => {
-  const { files, one, boot, byHand } = machine();
+  const { files, testNode, boot, byHand } = machine();
   files.put(dropIn, { text: 'prerequisites: { old: { path: /srv/gone } }\n' });
   files.put('/srv/gone');
   await byHand('up');
@@ -78,7 +78,7 @@ test('a drop-in that was deleted does not come back', async () => {
   files.remove(dropIn);
   files.put(configFile, { text: typo });
   expect((await boot()).code).toBe(0);
-  expect(one.locks.size).toBe(0);
+  expect(testNode.locks.size).toBe(0);
 });
 
 test('a boot whose file was deleted uses the last valid one, with the drop-ins that went with it', async () => {

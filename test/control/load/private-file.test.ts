@@ -18,7 +18,7 @@ function watchedNode(console: NodeOptions['console'] = { errIsJournal: true }) {
   const told: string[] = [];
   let trigger: 'boot' | 'manual' = 'manual';
   let hangUp: (() => void) | undefined;
-  const one = node({
+  const testNode = node({
     file: waiting,
     tree: memoryTree(),
     console,
@@ -29,22 +29,22 @@ function watchedNode(console: NodeOptions['console'] = { errIsJournal: true }) {
       stopOnSignals: (_, onHangup) => (hangUp = onHangup),
     },
   });
-  const put = (text: string, path = configFile, mode = 0o600) => one.world.host.files.put(path, { text, mode });
+  const put = (text: string, path = configFile, mode = 0o600) => testNode.world.host.files.put(path, { text, mode });
   const run = async (command: string, by: typeof trigger = 'manual', meanwhile?: () => Promise<void>) => {
     trigger = by;
-    const running = await one.begin(...command.split(' '));
+    const running = await testNode.begin(...command.split(' '));
     await meanwhile?.();
     const ended = await running.end();
-    told.push(ended.out, ended.err, ...one.stores.names().map(name => one.stores.text(name) ?? ''));
+    told.push(ended.out, ended.err, ...testNode.stores.names().map(name => testNode.stores.text(name) ?? ''));
     return ended;
   };
   const reload = (change: () => void) =>
     run('up', 'boot', async () => {
-      await one.world.host.clock.advance(1000);
+      await testNode.world.host.clock.advance(1000);
       change();
       hangUp?.();
     });
-  return { one, put, run, reload, everything: () => told.join('\n') };
+  return { testNode, put, run, reload, everything: () => told.join('\n') };
 }
 
 const readers = [
@@ -150,8 +150,8 @@ describe('an invalid file that others cannot read', () => {
 
 describe('a valid file that others cannot read', () => {
   test.each(valid)('leaves no secret anywhere, also as the last valid one: %j', async text => {
-    const { one, put, run, everything } = watchedNode({});
-    const { commands, network, files } = one.world.host;
+    const { testNode, put, run, everything } = watchedNode({});
+    const { commands, network, files } = testNode.world.host;
     commands.answer(['mytool', 'ZQXzqx'], { exitCode: 0, stdout: 'got ZQXzq' });
     commands.answer(['sh', '-c', 'mytool ZQXzqx'], { exitCode: 1, stderr: 'key "ZQXzqx" refused' });
     network.setUrl('http://nas/hook/ZQXzqx', { status: 200, body: 'no' });
@@ -167,8 +167,8 @@ describe('a valid file that others cannot read', () => {
   });
 
   test('is checked with its real values', async () => {
-    const { one, put, run } = watchedNode();
-    const { commands, network, files } = one.world.host;
+    const { testNode, put, run } = watchedNode();
+    const { commands, network, files } = testNode.world.host;
     commands.answer(['mytool', 'ZQXzqx'], { exitCode: 0, stdout: 'ZQXzqx' });
     network.setUrl('http://nas/hook/ZQXzqx', { status: 200, body: 'ZQXzqx' });
     files.put('/srv/key', { text: 'ZQXzqx' });
@@ -178,8 +178,8 @@ describe('a valid file that others cannot read', () => {
   });
 
   test('still has the program, its exit status and its complaint in reports', async () => {
-    const { one, put, run } = watchedNode(terminal);
-    one.world.host.commands.answer(['mytool', 'ZQXzqx'], { exitCode: 3, stderr: 'key ZQXzqx refused' });
+    const { testNode, put, run } = watchedNode(terminal);
+    testNode.world.host.commands.answer(['mytool', 'ZQXzqx'], { exitCode: 3, stderr: 'key ZQXzqx refused' });
     put(fileWith('a: { command: [mytool, ZQXzqx] }'));
     expect((await run('up --format json')).out).toContain('mytool … exited with 3: key *** refused');
     expect((await run('check')).out).toContain('mytool ZQXzqx exited with 3');

@@ -7,10 +7,10 @@ const stateFile = '/run/muster/state.json';
 
 /** The state of a run that waits, changed. */
 async function stateOf(change: (state: { report: Record<string, unknown> }) => void): Promise<string> {
-  const one = node({ file });
-  await one.begin('up');
-  await one.world.host.clock.advance(3000);
-  const state = JSON.parse(one.stores.text(stateFile) ?? '') as { report: Record<string, unknown> };
+  const testNode = node({ file });
+  await testNode.begin('up');
+  await testNode.world.host.clock.advance(3000);
+  const state = JSON.parse(testNode.stores.text(stateFile) ?? '') as { report: Record<string, unknown> };
   change(state);
   return JSON.stringify(state);
 }
@@ -18,23 +18,23 @@ async function stateOf(change: (state: { report: Record<string, unknown> }) => v
 /** A node on which that is what there is of the run; what happens when the order is written is up to `onOrder`. */
 async function nodeWith(
   { before, after }: { before?: Record<string, unknown>; after?: Record<string, unknown> },
-  onOrder: (one: ReturnType<typeof node>) => void = () => undefined,
+  onOrder: (testNode: ReturnType<typeof node>) => void = () => undefined,
 ) {
   const change = (to: Record<string, unknown> = {}) => stateOf(({ report }) => void Object.assign(report, to));
   const [first, second] = [await change(before), await change(after)];
-  const one: ReturnType<typeof node> = node({
+  const testNode: ReturnType<typeof node> = node({
     file,
     own: () => ({
       write: () => {
-        if (after) one.stores.put(stateFile, second);
-        onOrder(one);
+        if (after) testNode.stores.put(stateFile, second);
+        onOrder(testNode);
         return Promise.resolve();
       },
     }),
   });
-  one.stores.put(stateFile, first);
-  one.world.host.files.put('/proc/401/cmdline', { text: 'node\0muster.mjs\0up' });
-  return one;
+  testNode.stores.put(stateFile, first);
+  testNode.world.host.files.put('/proc/401/cmdline', { text: 'node\0muster.mjs\0up' });
+  return testNode;
 }
 
 const ended = { outcome: 'late', exitCode: 124, reason: 'prerequisite data was not met' };
@@ -63,8 +63,8 @@ test.each([
     'skip-unwritable: nothing was skipped, because /run/muster/skip.json cannot be written: ENOSPC',
   ],
 ] as const)('a run that %s: exit status 1, and why', async (_, states, onOrder, says) => {
-  const one = await nodeWith(states, onOrder);
-  const { code, out, err } = await one.run('skip', 'data');
+  const testNode = await nodeWith(states, onOrder);
+  const { code, out, err } = await testNode.run('skip', 'data');
   expect([code, out]).toEqual([1, '']);
   expect(err).toContain(`muster: ${says}`);
 });

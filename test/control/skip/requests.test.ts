@@ -9,17 +9,17 @@ const skipFile = `/run/muster/${skipFileName}`;
 async function waitingNode(
   options: NodeOptions = {},
 ): Promise<{ one: CliNode; run: Awaited<ReturnType<CliNode['begin']>> }> {
-  const one = node({ file: waiting, ...options });
-  const run = await one.begin('up');
-  await one.world.host.clock.advance(3000);
-  return { one, run };
+  const testNode = node({ file: waiting, ...options });
+  const run = await testNode.begin('up');
+  await testNode.world.host.clock.advance(3000);
+  return { testNode, run };
 }
 
 describe('muster up --without', () => {
   test('starts without it, says so in the report, and is degraded', async () => {
-    const one = node({ file: waiting });
-    one.world.host.files.put('/srv/san');
-    const { code, out } = await one.run('up', '--without', 'data');
+    const testNode = node({ file: waiting });
+    testNode.world.host.files.put('/srv/san');
+    const { code, out } = await testNode.run('up', '--without', 'data');
     expect(code).toBe(0);
     expect(out).toMatch(/^DEGRADED /);
     expect(out).toMatch(/skipped on request: data$/m);
@@ -27,35 +27,35 @@ describe('muster up --without', () => {
   });
 
   test('takes several names, also that of what muster adds by itself', async () => {
-    const one = node({ file: waiting });
-    one.world.host.commands.answer(['corosync', '-t'], { exitCode: 1 });
-    const { code, out } = await one.run('up', '--without', 'data', 'san', '--without', 'corosync-config');
+    const testNode = node({ file: waiting });
+    testNode.world.host.commands.answer(['corosync', '-t'], { exitCode: 1 });
+    const { code, out } = await testNode.run('up', '--without', 'data', 'san', '--without', 'corosync-config');
     expect(code).toBe(0);
     expect(out).toMatch(/on request: data, san, corosync-config$/m);
   });
 
   test.each([[[]], [['--dry-run']]])('with an unknown name does nothing (%j)', async more => {
-    const one = node({ file: waiting });
-    expect(await one.run('up', ...more, '--without', 'dat', 'san', 'nobody')).toEqual({
+    const testNode = node({ file: waiting });
+    expect(await testNode.run('up', ...more, '--without', 'dat', 'san', 'nobody')).toEqual({
       code: 2,
       out: '',
       err: 'muster: unknown-name: no such prerequisite: dat (did you mean data?), nobody (the file has: data, san, corosync-config)\n',
     });
-    expect([one.requests(), one.stores.names()]).toEqual([[], []]);
+    expect([testNode.requests(), testNode.stores.names()]).toEqual([[], []]);
   });
 
   test('with --dry-run waits for the rest only', async () => {
-    const one = node({ file: waiting });
-    const { code, out } = await one.run('up', '--dry-run', '--without', 'data', '--without', 'san');
-    expect([code, one.requests()]).toEqual([0, []]);
+    const testNode = node({ file: waiting });
+    const { code, out } = await testNode.run('up', '--dry-run', '--without', 'data', '--without', 'san');
+    expect([code, testNode.requests()]).toEqual([0, []]);
     expect(out).toMatch(/^DEGRADED after 0/);
   });
 });
 
 describe('muster skip', () => {
   test('ends the wait for it, says what that means and what is waited for now', async () => {
-    const { one, run } = await waitingNode({ console: { environment: { SUDO_USER: 'alice' } } });
-    const skipped = await one.run('skip', 'data');
+    const { testNode, run } = await waitingNode({ console: { environment: { SUDO_USER: 'alice' } } });
+    const skipped = await testNode.run('skip', 'data');
     expect(skipped).toEqual({
       code: 0,
       out: `skipped data, although it is required; corosync and pacemaker will start without it, and whatever needs it may fail on this node
@@ -63,7 +63,7 @@ the run continues, and the node will count as partly ready; now: waiting for san
 `,
       err: '',
     });
-    one.world.host.files.put('/srv/san');
+    testNode.world.host.files.put('/srv/san');
     const { code, out, err } = await run.end();
     expect(code).toBe(0);
     expect(out).toMatch(/^DEGRADED /);
@@ -72,31 +72,33 @@ the run continues, and the node will count as partly ready; now: waiting for san
   });
 
   test('of all that is waited for starts the services', async () => {
-    const { one, run } = await waitingNode();
-    expect((await one.run('skip', 'san', 'data')).out).toMatch(/^skipped data, .*\nskipped san, which is optional\n/);
+    const { testNode, run } = await waitingNode();
+    expect((await testNode.run('skip', 'san', 'data')).out).toMatch(
+      /^skipped data, .*\nskipped san, which is optional\n/,
+    );
     expect((await run.end()).out).toMatch(/on request: data, san$/m);
   });
 
   test('of what was lost before corosync is tried again ends the wait for it', async () => {
-    const one = node({
+    const testNode = node({
       file: waiting,
       daemons: { corosync: { starts: [{ takes: 500, ends: { exitStatus: 1 } }, { takes: 500 }] } },
     });
-    const { files, clock } = one.world.host;
+    const { files, clock } = testNode.world.host;
     files.put('/srv/data');
     files.put('/srv/san');
     clock.schedule(300, () => files.remove('/srv/data'));
-    const run = await one.begin('up');
+    const run = await testNode.begin('up');
     await clock.advance(60_000);
-    expect(one.requests()).toEqual(['start pacemaker']);
-    expect((await one.run('skip', 'data')).code).toBe(0);
+    expect(testNode.requests()).toEqual(['start pacemaker']);
+    expect((await testNode.run('skip', 'data')).code).toBe(0);
     expect((await run.end()).code).toBe(0);
-    expect(one.requests().filter(request => request === 'start pacemaker')).toHaveLength(2);
+    expect(testNode.requests().filter(request => request === 'start pacemaker')).toHaveLength(2);
   });
 
   test('as JSON names what was skipped', async () => {
-    const { one } = await waitingNode();
-    expect(JSON.parse((await one.run('skip', 'data', '--format', 'json')).out)).toEqual({
+    const { testNode } = await waitingNode();
+    expect(JSON.parse((await testNode.run('skip', 'data', '--format', 'json')).out)).toEqual({
       schema: 'muster.skip/1',
       skipped: ['data'],
       now: expect.stringContaining('waiting for san') as string,
@@ -104,46 +106,46 @@ the run continues, and the node will count as partly ready; now: waiting for san
   });
 
   test('of one that is met, or skipped already, says so and does nothing', async () => {
-    const { one } = await waitingNode();
-    await one.run('skip', 'data');
-    one.stores.put(skipFile, '');
-    const { code, err } = await one.run('skip', 'corosync-config', 'data');
+    const { testNode } = await waitingNode();
+    await testNode.run('skip', 'data');
+    testNode.stores.put(skipFile, '');
+    const { code, err } = await testNode.run('skip', 'corosync-config', 'data');
     expect([code, err]).toEqual([
       0,
       'muster: nothing-to-skip: data is already skipped\nmuster: nothing-to-skip: corosync-config is already met, so there is nothing to skip\n',
     ]);
-    expect(one.stores.text(skipFile)).toBe('');
+    expect(testNode.stores.text(skipFile)).toBe('');
   });
 
   test('of an unknown name is wrong usage', async () => {
-    const { one } = await waitingNode();
-    expect(await one.run('skip', 'dta')).toMatchObject({
+    const { testNode } = await waitingNode();
+    expect(await testNode.run('skip', 'dta')).toMatchObject({
       code: 2,
       err: 'muster: unknown-name: no such prerequisite: dta (did you mean data?)\n',
     });
   });
 
   test('without a run says how to begin one', async () => {
-    const one = node();
-    expect(await one.run('skip', 'data')).toMatchObject({
+    const testNode = node();
+    expect(await testNode.run('skip', 'data')).toMatchObject({
       code: 1,
       err: 'muster: no-run: there is nothing to skip, because no run is in progress (none is recorded in this boot); to start one without NAME: muster up --without NAME\n',
     });
-    await one.run('up');
-    expect((await one.run('skip', 'ready')).err).toContain('no run is in progress (the last one ended ready)');
+    await testNode.run('up');
+    expect((await testNode.run('skip', 'ready')).err).toContain('no run is in progress (the last one ended ready)');
   });
 
   test('needs root', async () => {
-    const one = node({ system: { userId: 1000 } });
-    expect(await one.run('skip', 'data')).toMatchObject({
+    const testNode = node({ system: { userId: 1000 } });
+    expect(await testNode.run('skip', 'data')).toMatchObject({
       code: 2,
       err: expect.stringContaining('run it as root') as string,
     });
   });
 
   test('a run that does not answer is not waited for for long', async () => {
-    const { one } = await waitingNode();
-    const mute = node({ own: () => ({ ...one.stores.files, write: () => Promise.resolve() }) });
+    const { testNode } = await waitingNode();
+    const mute = node({ own: () => ({ ...testNode.stores.files, write: () => Promise.resolve() }) });
     mute.world.host.files.put('/proc/401/cmdline', { text: 'muster' });
     const { code, err } = await mute.run('skip', 'data');
     expect([code, err]).toEqual([
@@ -154,19 +156,19 @@ the run continues, and the node will count as partly ready; now: waiting for san
   });
 
   test('a request to an earlier run is gone, and one for another run is nobody’s', async () => {
-    const one = node({ file: waiting });
+    const testNode = node({ file: waiting });
     const startedAt = '2025-01-01T00:00:00.000Z';
-    one.stores.put(skipFile, writeSkips({ pid: 401, startedAt }, [{ name: 'data', by: 'root' }]));
-    const run = await one.begin('up');
-    await one.world.host.clock.advance(1000);
-    expect(one.stores.text(skipFile)).toBeUndefined();
-    one.stores.put(skipFile, writeSkips({ pid: 402, startedAt }, [{ name: 'data', by: 'root' }]));
-    await one.world.host.clock.advance(1000);
-    one.stores.put(skipFile, 'damaged');
-    one.world.host.files.put('/srv/san');
-    await one.world.host.clock.advance(1000);
-    expect(one.requests()).toEqual([]);
-    one.world.host.files.put('/srv/data');
+    testNode.stores.put(skipFile, writeSkips({ pid: 401, startedAt }, [{ name: 'data', by: 'root' }]));
+    const run = await testNode.begin('up');
+    await testNode.world.host.clock.advance(1000);
+    expect(testNode.stores.text(skipFile)).toBeUndefined();
+    testNode.stores.put(skipFile, writeSkips({ pid: 402, startedAt }, [{ name: 'data', by: 'root' }]));
+    await testNode.world.host.clock.advance(1000);
+    testNode.stores.put(skipFile, 'damaged');
+    testNode.world.host.files.put('/srv/san');
+    await testNode.world.host.clock.advance(1000);
+    expect(testNode.requests()).toEqual([]);
+    testNode.world.host.files.put('/srv/data');
     expect((await run.end()).out).toMatch(/^READY /);
   });
 });
@@ -174,7 +176,7 @@ the run continues, and the node will count as partly ready; now: waiting for san
 describe('SIGHUP at boot', () => {
   function bootNode() {
     let hangUp: (() => void) | undefined;
-    const one = node({
+    const testNode = node({
       file: waiting,
       system: {
         identity: () => ({ host: 'n1', bootId: 'boot', trigger: 'boot', pid: 401, version: '0.1.0' }),
@@ -182,15 +184,15 @@ describe('SIGHUP at boot', () => {
       },
     });
     const write = (text: string) => {
-      one.world.host.files.put('/etc/muster/muster.yaml', { text });
+      testNode.world.host.files.put('/etc/muster/muster.yaml', { text });
     };
-    return { one, write, hangUp: () => hangUp?.() };
+    return { testNode, write, hangUp: () => hangUp?.() };
   }
 
   test('reads the file again', async () => {
-    const { one, write, hangUp } = bootNode();
-    const run = await one.begin('up');
-    await one.world.host.clock.advance(3000);
+    const { testNode, write, hangUp } = bootNode();
+    const run = await testNode.begin('up');
+    await testNode.world.host.clock.advance(3000);
     write('version: 1\nprerequisites: { san: { path: /srv/ready } }\n');
     hangUp();
     const { code, out, err } = await run.end();
@@ -202,17 +204,17 @@ describe('SIGHUP at boot', () => {
   });
 
   test('tells all that is wrong with an invalid one, and goes on', async () => {
-    const { one, write, hangUp } = bootNode();
-    const run = await one.begin('up');
-    await one.world.host.clock.advance(3000);
+    const { testNode, write, hangUp } = bootNode();
+    const run = await testNode.begin('up');
+    await testNode.world.host.clock.advance(3000);
     write('version: 1\nprerequisites: { san: { pth: /srv/ready } }\ndeadlin: 5\n');
     hangUp();
-    await one.world.host.clock.advance(1000);
+    await testNode.world.host.clock.advance(1000);
     expect(run.err).toContain('/etc/muster/muster.yaml:2:25: ');
     expect(run.err).toContain('/etc/muster/muster.yaml:3:1: ');
     expect(run.err).toContain('does not apply to this run: it has 2 problems');
-    one.world.host.files.put('/srv/data');
-    one.world.host.files.put('/srv/san');
+    testNode.world.host.files.put('/srv/data');
+    testNode.world.host.files.put('/srv/san');
     expect((await run.end()).code).toBe(0);
   });
 });

@@ -8,54 +8,54 @@ const waits: VirtualUnit = { name: 'muster.service', type: 'oneshot', initially:
 /** A node whose boot unit has the lock until it is stopped. */
 function waiting(options: NodeOptions = {}): CliNode {
   const isOver = () =>
-    one.world.systemd.requests.some(({ method, subject }) => method === 'stop' && subject === waits.name);
+    testNode.world.systemd.requests.some(({ method, subject }) => method === 'stop' && subject === waits.name);
   const holder = JSON.stringify({ pid: 301, verb: 'up', trigger: 'boot', since: '2025-01-01T00:00:00Z' });
   const lock = () =>
     Promise.resolve(
       isOver() ? { acquired: true as const, release: () => undefined } : { acquired: false as const, holder },
     );
-  const one = node({ ...options, units: [waits], system: { lock, ...options.system } });
-  return one;
+  const testNode = node({ ...options, units: [waits], system: { lock, ...options.system } });
+  return testNode;
 }
 
-const ofBootUnit = (one: CliNode) => one.requests().filter(request => request.endsWith('muster'));
+const ofBootUnit = (testNode: CliNode) => testNode.requests().filter(request => request.endsWith('muster'));
 
 describe('while muster.service waits', () => {
   test('muster up goes first: the boot unit begins anew, to wait for its end', async () => {
-    const one = waiting();
-    const { code, err } = await one.run('up');
-    expect([code, ofBootUnit(one)]).toEqual([0, ['stop muster', 'start muster']]);
+    const testNode = waiting();
+    const { code, err } = await testNode.run('up');
+    expect([code, ofBootUnit(testNode)]).toEqual([0, ['stop muster', 'start muster']]);
     expect(err).toContain(
       'boot-run-put-off: muster.service, which was waiting (process 301, started by the boot unit at 2025-01-01 00:00:00 UTC), lets this run go first',
     );
   });
 
   test('muster down ends the wait for good', async () => {
-    const one = waiting();
-    const { code, err } = await one.run('down');
-    expect([code, ofBootUnit(one)]).toEqual([0, ['stop muster']]);
+    const testNode = waiting();
+    const { code, err } = await testNode.run('down');
+    expect([code, ofBootUnit(testNode)]).toEqual([0, ['stop muster']]);
     expect(err).toContain('boot-run-ended: muster.service has stopped waiting');
   });
 
   test('muster down ends it, too, when the next attempt is to begin in a moment', async () => {
-    const one = node({ units: [waits] });
-    expect([(await one.run('down')).code, ofBootUnit(one)]).toEqual([0, ['stop muster']]);
-    expect(await one.run('down')).toMatchObject({
+    const testNode = node({ units: [waits] });
+    expect([(await testNode.run('down')).code, ofBootUnit(testNode)]).toEqual([0, ['stop muster']]);
+    expect(await testNode.run('down')).toMatchObject({
       code: 0,
       err: expect.not.stringContaining('boot-run-ended') as string,
     });
   });
 
   test('a start by hand that fails ends the wait: what has failed is not tried again by itself', async () => {
-    const one = waiting({ daemons: { pacemaker: { starts: [{ ends: { exitStatus: 100 } }] } } });
-    expect((await one.run('up')).code).toBe(1);
-    expect(ofBootUnit(one)).toEqual(['stop muster', 'start muster', 'stop muster']);
+    const testNode = waiting({ daemons: { pacemaker: { starts: [{ ends: { exitStatus: 100 } }] } } });
+    expect((await testNode.run('up')).code).toBe(1);
+    expect(ofBootUnit(testNode)).toEqual(['stop muster', 'start muster', 'stop muster']);
   });
 
   test.each(['up', 'down'])('muster %s leaves a run alone that has begun to start the cluster', async verb => {
-    const one = waiting({ daemons: { corosync: { initially: 'starting', starts: [{ takes: 5000 }] } } });
-    const { code, err } = await one.run(verb);
-    expect([code, one.requests()]).toEqual([75, []]);
+    const testNode = waiting({ daemons: { corosync: { initially: 'starting', starts: [{ takes: 5000 }] } } });
+    const { code, err } = await testNode.run(verb);
+    expect([code, testNode.requests()]).toEqual([75, []]);
     expect(err).toContain('run-in-progress');
   });
 });
@@ -66,16 +66,17 @@ describe('the start job of muster.service', () => {
     ['running', []],
   ])('in a later attempt, with a systemd that is %s', async (state, comes) => {
     const identity = () => ({ host: 'n1', bootId, trigger: 'boot', pid: 301, version: '0.1.0' }) as const;
-    const one = node({
+    const testNode = node({
       units: [waits],
       file: 'version: 1\ndeadline: 5s\nprerequisites: { data: { path: /srv/data } }\n',
       system: { identity },
     });
-    one.world.systemd.systemState = () => Promise.resolve(state);
-    expect((await one.run('up')).code).toBe(124);
-    const methods = () => one.world.systemd.requests.map(({ method }) => method).filter(method => method === 'cancel');
+    testNode.world.systemd.systemState = () => Promise.resolve(state);
+    expect((await testNode.run('up')).code).toBe(124);
+    const methods = () =>
+      testNode.world.systemd.requests.map(({ method }) => method).filter(method => method === 'cancel');
     expect(methods()).toEqual([]);
-    await one.run('up');
+    await testNode.run('up');
     expect(methods()).toEqual(comes);
   });
 });

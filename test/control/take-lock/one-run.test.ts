@@ -7,19 +7,19 @@ describe('two runs at once', () => {
   test.each([['up'], ['down'], ['up --format json']])(
     'muster %s ends with 75 and says who runs, since when',
     async command => {
-      const one = node({ file: waiting });
-      const first = await one.begin('up');
-      await one.world.host.clock.advance(3000);
-      const second = await one.run(...command.split(' '));
+      const testNode = node({ file: waiting });
+      const first = await testNode.begin('up');
+      await testNode.world.host.clock.advance(3000);
+      const second = await testNode.run(...command.split(' '));
       expect(second).toEqual({
         code: 75,
         out: '',
         err: 'muster: run-in-progress: nothing was done, because another run is in progress (process 401, started by hand at 2025-01-01 00:00:00 UTC); see: muster status\n',
       });
-      expect(one.requests()).toEqual([]);
-      one.world.host.files.put('/srv/data');
+      expect(testNode.requests()).toEqual([]);
+      testNode.world.host.files.put('/srv/data');
       expect((await first.end()).code).toBe(0);
-      expect((await one.run('up')).code).toBe(0);
+      expect((await testNode.run('up')).code).toBe(0);
     },
   );
 
@@ -56,27 +56,27 @@ describe('two runs at once', () => {
   );
 
   test('a dry run, and whoever only looks, need no lock', async () => {
-    const one = node({ file: waiting });
-    const first = await one.begin('up');
-    await one.world.host.clock.advance(1000);
-    expect((await one.run('check')).code).toBe(1);
-    expect((await one.run('plan')).code).toBe(0);
-    expect((await one.run('status')).code).toBe(0);
-    one.world.host.files.put('/srv/data');
-    expect((await one.run('up', '--dry-run')).code).toBe(0);
+    const testNode = node({ file: waiting });
+    const first = await testNode.begin('up');
+    await testNode.world.host.clock.advance(1000);
+    expect((await testNode.run('check')).code).toBe(1);
+    expect((await testNode.run('plan')).code).toBe(0);
+    expect((await testNode.run('status')).code).toBe(0);
+    testNode.world.host.files.put('/srv/data');
+    expect((await testNode.run('up', '--dry-run')).code).toBe(0);
     await first.end();
   });
 
   test('the lock is free again however a run ends', async () => {
-    const one = node({ file: waiting });
-    one.world.host.clock.schedule(1000, () => one.world.signal('SIGINT'));
-    expect((await one.run('up')).code).toBe(130);
-    one.world.systemd.loseBus();
-    expect((await one.run('up')).code).toBe(1);
-    one.world.systemd.restoreBus();
-    one.world.host.files.put('/srv/data');
-    expect((await one.run('up')).code).toBe(0);
-    expect(one.locks.size).toBe(0);
+    const testNode = node({ file: waiting });
+    testNode.world.host.clock.schedule(1000, () => testNode.world.signal('SIGINT'));
+    expect((await testNode.run('up')).code).toBe(130);
+    testNode.world.systemd.loseBus();
+    expect((await testNode.run('up')).code).toBe(1);
+    testNode.world.systemd.restoreBus();
+    testNode.world.host.files.put('/srv/data');
+    expect((await testNode.run('up')).code).toBe(0);
+    expect(testNode.locks.size).toBe(0);
   });
 });
 
@@ -85,21 +85,21 @@ describe('a run of the boot', () => {
 
   test('waits for the end of one by hand, which may come to nothing, and goes on', async () => {
     const corrected = 'version: 1\nservices: [corosync, pacemaker]\n';
-    const one: ReturnType<typeof node> = node({
+    const testNode: ReturnType<typeof node> = node({
       file: waiting,
       system: {
         identity: atBoot,
         lock: () => {
-          const isHeld = one.world.host.clock.now() < 60_000;
+          const isHeld = testNode.world.host.clock.now() < 60_000;
           const holder = JSON.stringify({ pid: 401, verb: 'up', trigger: 'manual', since: '2025-01-01T00:00:00Z' });
           // Whoever holds it corrects the file.
-          one.world.host.files.put(configFile, { text: corrected });
+          testNode.world.host.files.put(configFile, { text: corrected });
           return Promise.resolve(isHeld ? { acquired: false, holder } : { acquired: true, release: () => undefined });
         },
       },
     });
-    const { code, err } = await one.run('up');
-    expect([code, one.world.systemd.requests[0]]).toMatchObject([0, { at: 60_000, subject: 'pacemaker.service' }]);
+    const { code, err } = await testNode.run('up');
+    expect([code, testNode.world.systemd.requests[0]]).toMatchObject([0, { at: 60_000, subject: 'pacemaker.service' }]);
     expect(err.match(/run-awaited/g)).toHaveLength(1);
     expect(err).toContain(
       'another run is in progress (process 401, started by hand at 2025-01-01 00:00:00 UTC); the run of this boot starts when it has finished\n',
@@ -109,8 +109,8 @@ describe('a run of the boot', () => {
   test('starts nothing after muster down', async () => {
     const holder = JSON.stringify({ pid: 401, verb: 'down', trigger: 'manual', since: '2025-01-01T00:00:00Z' });
     const lock = () => Promise.resolve({ acquired: false as const, holder });
-    const one = node({ system: { identity: atBoot, lock } });
-    expect([(await one.run('up')).code, one.requests()]).toEqual([75, []]);
+    const testNode = node({ system: { identity: atBoot, lock } });
+    expect([(await testNode.run('up')).code, testNode.requests()]).toEqual([75, []]);
   });
 
   test.each([
@@ -132,64 +132,64 @@ test.each([['up'], ['down'], ['install']])('%s: a lock that cannot be tried is t
     Promise.reject(
       new Error('the lock /run/muster/lock cannot be tried: the program flock (util-linux) could not be run'),
     );
-  const one = node({ system: { lock } });
-  const { code, out, err } = await one.run(verb);
+  const testNode = node({ system: { lock } });
+  const { code, out, err } = await testNode.run(verb);
   expect([code, out]).toEqual([1, '']);
   expect(err).toMatch(
     /^muster: lock-untried: nothing was done, because muster could not check whether another run is in progress: the lock .*flock.*\n$/,
   );
-  expect(one.requests()).toEqual([]);
+  expect(testNode.requests()).toEqual([]);
 });
 
 describe('up --dry-run', () => {
   test('waits as up does, and starts nothing, writes nothing, locks nothing', async () => {
-    const one = node({ file: waiting });
-    one.world.host.clock.schedule(7000, () => one.world.host.files.put('/srv/data'));
-    const { code, out } = await one.run('up', '--dry-run');
+    const testNode = node({ file: waiting });
+    testNode.world.host.clock.schedule(7000, () => testNode.world.host.files.put('/srv/data'));
+    const { code, out } = await testNode.run('up', '--dry-run');
     expect(code).toBe(0);
     expect(out).toMatch(/^READY after 7s /);
     expect(out).toContain('dry run: nothing was started');
-    expect([one.requests(), one.stores.names(), one.locks.size]).toEqual([[], [], 0]);
+    expect([testNode.requests(), testNode.stores.names(), testNode.locks.size]).toEqual([[], [], 0]);
   });
 
   test('ends as up would when it never comes', async () => {
-    const one = node({ file: `${waiting}deadline: 1min\n` });
-    expect((await one.run('up', '--dry-run')).code).toBe(124);
-    expect([one.requests(), one.stores.names()]).toEqual([[], []]);
+    const testNode = node({ file: `${waiting}deadline: 1min\n` });
+    expect((await testNode.run('up', '--dry-run')).code).toBe(124);
+    expect([testNode.requests(), testNode.stores.names()]).toEqual([[], []]);
   });
 
   test('changes nothing in what status and report show', async () => {
-    const one = node();
-    await one.run('up');
-    const before = await one.run('report');
-    await one.run('up', '--dry-run');
-    expect(await one.run('report')).toEqual(before);
+    const testNode = node();
+    await testNode.run('up');
+    const before = await testNode.run('report');
+    await testNode.run('up', '--dry-run');
+    expect(await testNode.run('report')).toEqual(before);
   });
 });
 
 test('a second up on a node that runs starts nothing and says so', async () => {
-  const one = node();
-  await one.run('up');
-  const before = one.requests();
-  const { code, out } = await one.run('up');
+  const testNode = node();
+  await testNode.run('up');
+  const before = testNode.requests();
+  const { code, out } = await testNode.run('up');
   expect(code).toBe(0);
-  expect(one.requests()).toEqual(before);
+  expect(testNode.requests()).toEqual(before);
   expect(out).toMatch(/already/);
 });
 
 test('systemd is asked for time for as long as the units’ own time limits let the run last', async () => {
   const hour = 3_600_000;
   const asked: number[] = [];
-  const one = node({
+  const testNode = node({
     file: 'version: 1\nservices: [corosync, pacemaker, { unit: load, attempts: 1 }]\n',
     units: [{ name: 'load.service', timeoutStart: 4 * hour, starts: [{ takes: 3.9 * hour }] }],
     system: {
       notify: ([, extend]) => {
-        if (extend !== undefined) asked.push(one.world.host.clock.now());
+        if (extend !== undefined) asked.push(testNode.world.host.clock.now());
         return Promise.resolve();
       },
     },
   });
-  await one.run('up');
+  await testNode.run('up');
   expect(asked.at(-1)).toBeGreaterThan(3.8 * hour);
 });

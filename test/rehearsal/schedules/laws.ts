@@ -148,13 +148,13 @@ export const laws: Readonly<Record<string, Law>> = {
     if (scenario.bus) return undefined;
     // A start of pacemaker that brings corosync with it is told as one of corosync; that of pacemaker is told when corosync is active.
     const pair = [corosync, pacemaker];
-    const attemptsOf = (unit: string) => report.services.find(each => each.unit === unit)?.attempts ?? [];
+    const attemptsOf = (unit: string) => report.services.find(service => service.unit === unit)?.attempts ?? [];
     const follows = attemptsOf(corosync).map(({ endedMs }) => endedMs ?? report.durationMs);
     return first(report.services, ({ unit }) => {
       if (unit === pacemaker) return undefined;
       const units = unit === corosync ? pair : [unit];
       const told = units.flatMap(attemptsOf).map(({ requestedMs }) => requestedMs);
-      const seen = units.flatMap(each => startsOf(requests, each)).map(({ at }) => at);
+      const seen = units.flatMap(name => startsOf(requests, name)).map(({ at }) => at);
       const untold = seen.some(at => !isAmong(at, told));
       const unseen = told.some(at => !isAmong(at, seen) && !(unit === corosync && isAmong(at, follows)));
       return untold || unseen ? `${unit}: told ${String(told)}, seen ${String(seen)}` : undefined;
@@ -163,7 +163,7 @@ export const laws: Readonly<Record<string, Law>> = {
 
   'retries and their pauses stay within their bounds': ({ config, report, scenario }) =>
     first(config.services, ({ unit, attempts, backoff }) => {
-      const rows = report.services.find(each => each.unit === unit)?.attempts ?? [];
+      const rows = report.services.find(service => service.unit === unit)?.attempts ?? [];
       if (rows.length > attempts) return `${unit} was requested ${rows.length} times, and ${attempts} are allowed`;
       // Before corosync is tried again, the prerequisites have to hold again.
       const most = backoff.max + (unit === corosync ? config.deadline : 0);

@@ -17,8 +17,8 @@ const outcomes = new Map<string, number>();
 const beganAt = performance.now();
 
 const details = await fc.check(
-  fc.asyncProperty(schedule, async given => {
-    const wrong = await whatIsWrong(given);
+  fc.asyncProperty(schedule, async generated => {
+    const wrong = await whatIsWrong(generated);
     if (wrong !== undefined) throw new Error(wrong);
   }),
   { numRuns: count, seed, endOnFailure: false },
@@ -35,9 +35,9 @@ if (details.failed) {
 }
 exit(details.failed ? 1 : 0);
 
-async function whatIsWrong(given: Schedule): Promise<string | undefined> {
-  const config = configOf(given);
-  const { scenario } = given;
+async function whatIsWrong(generated: Schedule): Promise<string | undefined> {
+  const config = configOf(generated);
+  const { scenario } = generated;
   const rehearsal = await rehearse(config, scenario, { ...options, cast: forged });
   const outcome = rehearsal.report.outcome ?? 'none';
   outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + 1);

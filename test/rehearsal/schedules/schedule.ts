@@ -103,11 +103,11 @@ export const schedule: fc.Arbitrary<Schedule> = fc
     scenario: {
       ...fairWeather,
       prerequisites: new Map(
-        needs.flatMap(({ course: given }, index) => (given === undefined ? [] : [[nameOf(index), given]])),
+        needs.flatMap(({ course: generated }, index) => (generated === undefined ? [] : [[nameOf(index), generated]])),
       ),
       services: new Map(
-        services.flatMap((given, index) =>
-          given === usualService ? [] : [[`${daemons[index] ?? ''}.service`, given] as const],
+        services.flatMap((generated, index) =>
+          generated === usualService ? [] : [[`${daemons[index] ?? ''}.service`, generated] as const],
         ),
       ),
       cluster: quorate ? fairWeather.cluster : { ...fairWeather.cluster, quorate },

@@ -35,13 +35,13 @@ function nodeWith(
 ): CliNode {
   const all = [...things, ...fixed, ...ofCluster];
   const units = all.flatMap(thing => unitOf(thing, missing.includes(thing)));
-  const one = node({ file, units });
-  const { host } = one.world;
+  const testNode = node({ file, units });
+  const { host } = testNode.world;
   host.links.remove('eth0');
   host.files.put('/proc/sys/kernel/hostname', { text: 'n1\n' });
   for (const [path, text] of Object.entries(files)) host.files.put(path, { text });
-  for (const thing of all) place(thing, !missing.includes(thing), one);
-  return one;
+  for (const thing of all) place(thing, !missing.includes(thing), testNode);
+  return testNode;
 }
 
 function unitOf({ is, name }: Thing, isGone: boolean): VirtualUnit[] {

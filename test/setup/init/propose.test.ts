@@ -34,7 +34,7 @@ describe.each(Object.entries(sites))('on a node of the site %s', (name, site) =>
     for (const { spec } of config?.prerequisites ?? []) {
       const [value] = Object.values(spec.settings) as unknown[];
       const text = String(value);
-      expect(provided.filter(each => isBelow(text, each)).map(({ by }) => by.id)).toEqual([]);
+      expect(provided.filter(provision => isBelow(text, provision)).map(({ by }) => by.id)).toEqual([]);
       expect(provided.flatMap(({ units, addresses }) => [...units, ...addresses])).not.toContain(text);
     }
   });

@@ -4,22 +4,22 @@ import { disabled, group, lun, ocf, onDevice } from './support/resources.ts';
 import { requireStorage, written } from './support/written.ts';
 
 describe('with 500 file systems', () => {
-  const each = (make: (n: number) => string): string => Array.from({ length: 500 }, (_, n) => make(n)).join('\n');
+  const manyLines = (make: (n: number) => string): string => Array.from({ length: 500 }, (_, n) => make(n)).join('\n');
 
   it.each<[string, string, string]>([
     [
       'on LUNs',
-      each(n => onDevice(`/dev/mapper/lun${n}`, `fs${n}`)),
-      each(n => `/dev/mapper/lun${n} /srv/fs${n} xfs noauto`),
+      manyLines(n => onDevice(`/dev/mapper/lun${n}`, `fs${n}`)),
+      manyLines(n => `/dev/mapper/lun${n} /srv/fs${n} xfs noauto`),
     ],
-    ['on volume groups', each(n => ocf(`vg${n}`, 'LVM-activate', { vgname: `vg${n}` })), ''],
+    ['on volume groups', manyLines(n => ocf(`vg${n}`, 'LVM-activate', { vgname: `vg${n}` })), ''],
     [
       'on servers',
-      each(n => ocf(`fs${n}`, 'Filesystem', { device: `nas${n}:/x`, directory: `/x${n}`, fstype: 'nfs' })),
+      manyLines(n => ocf(`fs${n}`, 'Filesystem', { device: `nas${n}:/x`, directory: `/x${n}`, fstype: 'nfs' })),
       '',
     ],
-    ['that are disabled', each(n => disabled(onDevice(`/dev/mapper/lun${n}`, `fs${n}`))), ''],
-    ['in fstab', '', each(n => `nas:/x${n} /srv/x${n} nfs _netdev`)],
+    ['that are disabled', manyLines(n => disabled(onDevice(`/dev/mapper/lun${n}`, `fs${n}`))), ''],
+    ['in fstab', '', manyLines(n => `nas:/x${n} /srv/x${n} nfs _netdev`)],
   ])('%s, the file stays short', async (_, resources, fstab) => {
     const { text, taken } = await written(resources, { files: { '/etc/fstab': fstab } });
     expect(text.split('\n').length).toBeLessThan(60);
@@ -28,7 +28,7 @@ describe('with 500 file systems', () => {
 
   it('a pattern stands for all the LUNs', async () => {
     const { required } = await written(
-      each(n => onDevice(`/dev/mapper/lun${n}`, `fs${n}`)),
+      manyLines(n => onDevice(`/dev/mapper/lun${n}`, `fs${n}`)),
       {},
       requireStorage,
     );

@@ -170,10 +170,10 @@ test.each([byHand, packaged])('the units name what $command has beside it, and n
 });
 
 test('removes the copies that a removal during a wait has left in /run', async () => {
-  const one = machine();
+  const testNode = machine();
   const copy = '/run/systemd/system/muster.service';
-  one.usePackage();
-  for (const path of [copy, '/run/muster/muster-fallback']) one.tree.put(path, 'a copy');
-  await one.install(config());
-  expect(one.tree.text(copy)).toBeUndefined();
+  testNode.usePackage();
+  for (const path of [copy, '/run/muster/muster-fallback']) testNode.tree.put(path, 'a copy');
+  await testNode.install(config());
+  expect(testNode.tree.text(copy)).toBeUndefined();
 });

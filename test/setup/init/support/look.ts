@@ -40,8 +40,8 @@ export function portsOf({
       realPath: (path: string) => Promise.resolve(path),
       type: (path: string) => Promise.resolve(typeOf(path)),
       list: (path: string) => {
-        const below = Object.keys(all).filter(each => each.startsWith(`${path}/`));
-        const names = below.map(each => each.slice(path.length + 1).split('/')[0] ?? '');
+        const below = Object.keys(all).filter(file => file.startsWith(`${path}/`));
+        const names = below.map(file => file.slice(path.length + 1).split('/')[0] ?? '');
         return Promise.resolve(names.length === 0 ? undefined : [...new Set(names)]);
       },
     } as Ports['files'],
