@@ -2,7 +2,8 @@
 import { foldLine } from '../report/text/steps.ts';
 import { asDone, summariseChanges, type Change } from '../setup/changes.ts';
 import type { InstallContext } from '../setup/steps.ts';
-import type { Call } from './context.ts';
+import type { Console } from './context.ts';
+import type { CommonOptions } from './verbs.ts';
 
 export function inPastTense(print: (line: string) => void): InstallContext['say'] {
   return (line, change) => print(change ? asDone(change) : line);
@@ -15,20 +16,22 @@ export function inPastTense(print: (line: string) => void): InstallContext['say'
 export class ChangeLog {
   /** Every step and note so far, for the output of `--format json`. */
   readonly lines: string[] = [];
-  readonly #call: Call;
+  readonly #console: Console;
+  readonly #options: CommonOptions;
   readonly #isDryRun: boolean;
   readonly #changes: Change[] = [];
   readonly #notes: string[] = [];
 
-  constructor(call: Call, isDryRun: boolean) {
-    this.#call = call;
+  constructor(console: Console, options: CommonOptions, isDryRun: boolean) {
+    this.#console = console;
+    this.#options = options;
     this.#isDryRun = isDryRun;
   }
 
   readonly say: InstallContext['say'] = (line, change) => {
     this.lines.push(line);
     if (this.#isDryRun) this.#print(change ? `would ${line}` : line);
-    else if (this.#call.options.verbose) this.#print(change ? asDone(change) : line);
+    else if (this.#options.verbose) this.#print(change ? asDone(change) : line);
     else if (change) this.#changes.push(change);
     else this.#notes.push(line);
   };
@@ -38,8 +41,8 @@ export class ChangeLog {
   }
 
   #print(line: string): void {
-    const { console, options } = this.#call;
-    if (options.format !== 'text' || options.quiet) return;
+    if (this.#options.format !== 'text' || this.#options.quiet) return;
+    const console = this.#console;
     const lines = console.outIsTerminal ? foldLine(line, console.columns()) : [line];
     console.out(`${lines.join('\n')}\n`);
   }

@@ -7,7 +7,7 @@ import { conditionOf, describeSpec } from '../kinds/spec.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import type { Ports } from '../ports.ts';
 import { renderCheck, type Checked } from '../report/text/check.ts';
-import type { Call } from './context.ts';
+import type { Call } from './call.ts';
 import { resolveNames } from './prerequisite-names.ts';
 
 /** Checks all prerequisites once, at the same time. Starts nothing. */

@@ -183,8 +183,8 @@ function zshOption(option: VisibleOption): string[] {
  * Returns the prefix of an option in zsh's `_arguments`: `*` if it may be repeated. Otherwise a prefix like `(-c
  * --config)` makes zsh offer it only once.
  */
-function zshRepetition({ short, long, each, several }: VisibleOption): string {
-  if (each || several) return '*';
+function zshRepetition({ short, long, repeatable, several }: VisibleOption): string {
+  if (repeatable || several) return '*';
   return short ? `(${short} ${long})` : '';
 }
 

@@ -9,7 +9,8 @@ import { readBoots } from '../report/history.ts';
 import { numberBoots } from '../report/kept-runs.ts';
 import { load } from '../status/node-files.ts';
 import { bashCompletion, fishCompletion, zshCompletion } from './completion-scripts.ts';
-import type { Call } from './context.ts';
+import type { Call } from './call.ts';
+import type { VerbOptions } from './verbs.ts';
 
 /**
  * How long Tab completion waits to read muster.yaml or the saved reports. The limit is short, so that a slow disk does
@@ -17,7 +18,10 @@ import type { Call } from './context.ts';
  */
 const patience = 2000;
 
-export async function completion(call: Call<{ names?: string }>, [shell = '']: readonly string[]): Promise<number> {
+export async function completion(
+  call: Call<VerbOptions<'completion'>>,
+  [shell = '']: readonly string[],
+): Promise<number> {
   const { names } = call.options;
   const script = { bash: bashCompletion, zsh: zshCompletion, fish: fishCompletion }[shell];
   if (names) call.console.out((await namesOf(names, call)).map(name => `${name}\n`).join(''));

@@ -2,12 +2,17 @@
  * Turns the errors of commander, the command-line parser, into muster's messages, and suggests what the user may have
  * meant.
  */
+import type { Command, CommanderError } from 'commander';
 import { nearest } from '../lib/nearest.ts';
 import { shellQuote } from '../lib/shell.ts';
 import { printable } from '../lib/terminal-text.ts';
 import { count } from '../lib/text.ts';
 import { UserError, type Message } from '../messages/catalogue.ts';
 import { flagParts, helpOption, verbs, visibleOptions, type VerbDefinition } from './verbs.ts';
+import { withGuess } from './usage-errors.ts';
+
+/** A command line that cannot be parsed. Its message says all, so muster does not point to `muster explain`. */
+export class CommandLineError extends UserError {}
 
 /** The names that other tools have for muster's verbs and options. */
 const otherVerbs = {
@@ -53,30 +58,6 @@ function translate(word: string, others: Readonly<Record<string, readonly string
   return Object.keys(others).find(own => others[own]?.includes(word));
 }
 
-function withGuess(word: string, guess: string | undefined, otherwise = 'see: muster --help'): string {
-  return `${printable(word)} (${guess === undefined ? otherwise : `did you mean ${guess}?`})`;
-}
-
-/**
- * Makes one error for mistyped names. It suggests the closest known name for each, or shows the hint `otherwise` if
- * none is close.
- */
-export function unknownNames(what: string, names: readonly string[], known: string[], otherwise: string): UserError {
-  const described = [...new Set(names)].map(name => withGuess(name, nearest(name, known), otherwise));
-  return new UserError('unknown-name', { what, names: described.join(', ') });
-}
-
-/** Throws if the user has typed a name that is not one of the prerequisites in `among`. */
-export function expectNames(names: readonly string[], among: readonly { name: string }[], whose = 'the file'): void {
-  const known = among.map(({ name }) => name);
-  const unknown = names.filter(name => !known.includes(name));
-  if (unknown.length === 0) return;
-
-  const isFile = unknown.some(name => /\.ya?ml$/i.test(name));
-  const otherwise = isFile ? 'a file follows --config' : `${whose} has: ${known.join(', ') || 'none'}`;
-  throw unknownNames('prerequisite', unknown, known, otherwise);
-}
-
 /** Throws for `-config`. commander would read it as `-c onfig`, and report a missing file. */
 export function expectTwoDashes([name, ...words]: readonly string[]): void {
   const verb = verbs.find(one => one.name === name);
@@ -86,33 +67,37 @@ export function expectTwoDashes([name, ...words]: readonly string[]): void {
     throw new UserError('unknown-name', { what: `option of muster ${name}`, names: withGuess(given, `-${given}`) });
 }
 
-/** Turns an error of commander into a message of muster. `message` is commander's text, including `error: `. */
-export function explainUsage(message: string, verb?: VerbDefinition, argv: readonly string[] = []): Message {
-  const command = verb ? `muster ${verb.name}` : 'muster';
-  const { problem, word, guess } = parseError(message);
+/** Turns an error of commander into a message of muster. `command` is the program or verb that was being parsed. */
+export function explainUsage(error: CommanderError, command: Command, argv: readonly string[]): Message {
+  const verb = verbs.find(({ name }) => name === command.name());
+  const commandName = verb ? `muster ${verb.name}` : 'muster';
+  const { word, guess } = extractDetails(error);
 
-  if (problem === 'unknown command')
-    return ['unknown-name', { what: 'verb', names: withGuess(word, translate(word, otherVerbs) ?? guess) }];
-  if (problem === 'unknown option') {
-    const what = verb ? `option of ${command}` : 'option before the verb';
-    return ['unknown-name', { what, names: dashMissing(word, verb, argv) ?? unknownOption(word, guess, verb) }];
+  switch (error.code) {
+    case 'commander.unknownCommand':
+      return ['unknown-name', { what: 'verb', names: withGuess(word, translate(word, otherVerbs) ?? guess) }];
+    case 'commander.unknownOption': {
+      const what = verb ? `option of ${commandName}` : 'option before the verb';
+      return ['unknown-name', { what, names: dashMissing(word, verb, argv) ?? unknownOption(word, guess, verb) }];
+    }
+    case 'commander.missingArgument':
+      return ['argument-missing', { verb: commandName, what: word }];
+    case 'commander.optionMissingArgument': {
+      const { long, placeholder = 'value' } = flagParts(word);
+      return ['value-missing', { option: long, what: placeholder }];
+    }
+    case 'commander.excessArguments':
+      return explainExcessArguments(command, commandName);
+    default:
+      return ['wrong-usage', { reason: printable(error.message.replace(/^error: /, '').trim()) }];
   }
-
-  if (problem === 'missing required argument') return ['argument-missing', { verb: command, what: word }];
-  if (message.startsWith(`error: option '${word}' argument missing`)) {
-    const { long, placeholder = 'value' } = flagParts(word);
-    return ['value-missing', { option: long, what: placeholder }];
-  }
-
-  const reason = printable(message.replace(/^error: /, '').trim());
-  return wrongChoice(message, command) ?? tooMany(message, command) ?? ['wrong-usage', { reason }];
 }
 
-/** Returns the kind of commander's error, the word that it is about, and commander's own suggestion. */
-function parseError(message: string): { problem: string | undefined; word: string; guess: string | undefined } {
-  const [, problem, word = ''] = /^error: ([a-z ]+) '([^']*)'/.exec(message) ?? [];
+/** commander's errors have no fields for the word at fault and for its suggestion, so only their text has these. */
+function extractDetails({ message }: CommanderError): { word: string; guess: string | undefined } {
+  const [, word = ''] = message.split("'");
   const [, guess] = /\(Did you mean (?:one of )?(.*)\?\)/.exec(message) ?? [];
-  return { problem, word, guess };
+  return { word, guess };
 }
 
 /**
@@ -141,20 +126,22 @@ function unknownOption(word: string, guess: string | undefined, verb: VerbDefini
   return withGuess(word, guess, `see: muster ${verb.name} --help`);
 }
 
-function wrongChoice(message: string, command: string): Message | undefined {
-  const pattern =
-    /(?:option '[^']*?(--[\w-]+)[^']*' argument|command-argument value) '([^']*)' is invalid(?: for argument '[^']*')?\. Allowed choices are ([^\n]*)\.\n?$/;
-  const [, option = command, written = '', choices] = pattern.exec(message) ?? [];
-  if (choices === undefined) return undefined;
-  const guess = nearest(written, choices.split(', '));
-  const given = guess ? withGuess(written, guess) : printable(written);
-  return ['option-value', { option, what: choices.replace(/, (\S+)$/, ' or $1'), given }];
+/** Returns a parser for commander that accepts only `choices`, and suggests the nearest one for another value. */
+export function createChoiceParser(optionName: string, choices: readonly string[]): (value: string) => string {
+  return value => {
+    if (choices.includes(value)) return value;
+    const guess = nearest(value, choices);
+    throw new CommandLineError('option-value', {
+      option: optionName,
+      what: choices.join(', ').replace(/, (\S+)$/, ' or $1'),
+      given: guess ? withGuess(value, guess) : printable(value),
+    });
+  };
 }
 
-function tooMany(message: string, verb: string): Message | undefined {
-  const [, most, words] = /^error: too many .* Expected (\d+) arguments? but got \d+: (.*)\.\n?$/.exec(message) ?? [];
-  if (words === undefined) return undefined;
-  const extra = words.split(', ').slice(Number(most)).map(printable).join(' ');
+function explainExcessArguments({ args, registeredArguments }: Command, verb: string): Message {
+  const most = registeredArguments.length;
+  const extra = args.slice(most).map(printable).join(' ');
   if (/^\S+\.ya?ml$/i.test(extra)) return ['file-as-argument', { verb, file: shellQuote(extra) }];
-  return ['arguments-left', { verb, most: most === '0' ? 'no argument' : count(Number(most), 'argument'), extra }];
+  return ['arguments-left', { verb, most: most === 0 ? 'no argument' : count(most, 'argument'), extra }];
 }

@@ -1,19 +1,18 @@
 import { refuseInBoot, servicesToStop, stopNode, type StopResult } from '../control/stop-node.ts';
 import { endInterrupted, stopSignal } from '../control/stop-services.ts';
 import { takeLock } from '../control/take-lock.ts';
-import { UserError } from '../messages/catalogue.ts';
-import type { Call } from './context.ts';
+import type { Call } from './call.ts';
+import type { VerbOptions } from './verbs.ts';
+import { createNeedsRootError } from './usage-errors.ts';
 
 /**
  * Stops the services in reverse order, each within the TimeoutStopSec= of its unit (30 min for pacemaker). Stops
  * nothing more if one does not stop.
  */
-export async function down(
-  call: Call<{ force?: boolean; dryRun?: boolean; strict?: boolean; mayStop?: string[] }>,
-): Promise<number> {
+export async function down(call: Call<VerbOptions<'down'>>): Promise<number> {
   const { dryRun = false, force = false, strict = false, mayStop = [] } = call.options;
   if (!call.isPrivileged && !dryRun)
-    throw new UserError('needs-root', { what: 'muster down stops system services', look: 'muster down --dry-run' });
+    throw createNeedsRootError('muster down stops system services', 'muster down --dry-run');
 
   const request = { services: await servicesToStop(call), dryRun, force, strict, mayStop };
   const refusal =

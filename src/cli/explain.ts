@@ -15,8 +15,8 @@ import { wrapSteps } from '../report/text/steps.ts';
 import { cut, wrap } from '../report/text/wrap.ts';
 import { outcomeMeaning } from '../report/phrases/outcome.ts';
 import type { NodeState } from '../status/node-state.ts';
-import type { Call, CallStyle } from './context.ts';
-import { unknownNames } from './did-you-mean.ts';
+import type { Call, CallStyle } from './call.ts';
+import { unknownNames } from './usage-errors.ts';
 
 /** Prints the cause and the remedy of codes, or a list of all codes. */
 export function explain(call: Call, asked: readonly string[]): number {

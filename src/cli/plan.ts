@@ -9,21 +9,24 @@ import { planDocument, renderPlan } from '../report/plan.ts';
 import { fixStopOrder } from '../setup/install.ts';
 import { checkEverything } from '../status/next-boot.ts';
 import { inPastTense } from './change-log.ts';
-import type { Call } from './context.ts';
-import { expectRoot, installContext, throwInWords } from './setup.ts';
+import type { Call } from './call.ts';
+import { createNeedsRootError } from './usage-errors.ts';
+import { installContext, throwInWords } from './change-installation.ts';
+import type { VerbOptions } from './verbs.ts';
 
 /**
  * Shows whether the node would start after a reboot, the start order, the longest wait and any problems. Exits with 1
  * for an error, and with `--strict` for a warning too. Only `--fix` changes anything: it rewrites the systemd drop-ins
  * that muster generates from muster.yaml.
  */
-export async function plan(call: Call<{ fix?: boolean; strict?: boolean }>): Promise<number> {
+export async function plan(call: Call<VerbOptions<'plan'>>): Promise<number> {
   const { fix, strict } = call.options;
-  if (fix) expectRoot(call, 'muster plan --fix writes below /etc/systemd/system', 'muster plan');
+  if (fix && call.system.userId !== 0)
+    throw createNeedsRootError('muster plan --fix writes below /etc/systemd/system', 'muster plan');
   const config = await loadOrExplain(call);
 
   return call.withPortsToLook(async ports => {
-    if (fix) await fixStopOrder(config, installContext(call, ports, inPastTense(call.say))).catch(throwInWords);
+    if (fix) await fixStopOrder(config, installContext(call.system, ports, inPastTense(call.say))).catch(throwInWords);
     return call.interruptible(async signal => {
       const [{ findings: all, nextBoot }, timeouts] = await Promise.all([
         checkEverything(call, config, { ports, signal }),

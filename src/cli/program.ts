@@ -2,13 +2,15 @@
 import { Argument, Command, CommanderError, Option } from 'commander';
 import { shellLine } from '../lib/shell.ts';
 import { messageOf } from '../lib/text.ts';
-import { labelled, messages, UserError } from '../messages/catalogue.ts';
+import { messages, UserError } from '../messages/catalogue.ts';
 import { checkStatus, exitStatus, exitStatusMeanings } from '../messages/exit-status.ts';
 import { problems } from '../messages/problems.ts';
 import { wrap } from '../report/text/wrap.ts';
-import { Call, complain, withConsole, type CliContext, type CommonOptions } from './context.ts';
-import { expectTwoDashes, explainUsage } from './did-you-mean.ts';
-import type { OptionDefinition, VerbDefinition, VerbName } from './verbs.ts';
+import { withConsole, type CliContext } from './context.ts';
+import { Call } from './call.ts';
+import { CommandLineError, createChoiceParser, expectTwoDashes, explainUsage } from './did-you-mean.ts';
+import { printErrorText } from './stderr.ts';
+import type { CommonOptions, OptionDefinition, VerbDefinition, VerbName } from './verbs.ts';
 import { commonOptions, forTools, helpOption, verbs } from './verbs.ts';
 
 /** A function that implements one subcommand, such as `muster status`, and returns the exit status. */
@@ -28,12 +30,12 @@ const modules: { readonly [Name in VerbName]: () => Promise<Record<Name, Verb>> 
   skip: () => import('./skip.ts'),
   explain: () => import('./explain.ts'),
   down: () => import('./down.ts'),
-  release: () => import('./release.ts'),
-  init: () => import('./setup.ts'),
-  install: () => import('./setup.ts'),
-  uninstall: () => import('./setup.ts'),
+  release: () => import('../control/release.ts'),
+  init: () => import('./init.ts'),
+  install: () => import('./install.ts'),
+  uninstall: () => import('./uninstall.ts'),
   completion: () => import('./completion.ts'),
-  schema: () => import('./setup.ts'),
+  schema: () => import('./schema.ts'),
 };
 
 async function loadVerb<Name extends VerbName>(name: Name): Promise<Record<Name, Verb>[Name]> {
@@ -91,10 +93,11 @@ async function runVerb(argv: readonly string[], given: CliContext, version: stri
     expectTwoDashes(words);
     await program.parseAsync(words, { from: 'user' });
   } catch (error) {
-    // commander throws after it has shown the help, or after a typing error has been reported.
+    // commander throws after it has shown the help or the version.
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : (refused ?? exitStatus.usage);
     if (!(error instanceof UserError)) throw error;
-    complain(context, `muster: ${error.code}: ${error.message}`);
+    printErrorText(context.console, `muster: ${error.code}: ${error.message}`);
+    if (error instanceof CommandLineError) return refused ?? exitStatus.usage;
     exitCode = refused ?? error.exitCode;
   }
 
@@ -115,8 +118,6 @@ export function createProgram(
 ): Command {
   const { console } = context;
   const columns = () => Math.min(100, console.columns());
-  const usagePrinter = (verb?: VerbDefinition) => (text: string) =>
-    complain(context, `muster: ${labelled(...explainUsage(text, verb, argv))}`);
 
   const program = new Command('muster')
     .usage('VERB [options]')
@@ -126,25 +127,25 @@ export function createProgram(
     .version(version, '-V, --version', 'print the version')
     .helpOption('-h, --help', 'show this help; for a verb: muster VERB --help')
     .addHelpText('after', () => afterHelp(columns()))
-    .exitOverride()
-    .configureOutput({ writeOut: console.out, writeErr: console.err, outputError: usagePrinter() })
+    .configureOutput({ writeOut: console.out, writeErr: console.err, outputError: () => undefined })
     .configureOutput({ getOutHelpWidth: columns, getErrHelpWidth: columns })
     .commandsGroup(forTools)
     .helpCommand('help [verb]', 'Show this help or the help of a verb.')
     .configureHelp({ subcommandTerm: verb => `${verb.name()} ${verb.usage()}`.replace(' [options]', '') });
+  throwOnExit(program, argv);
 
   for (const verb of verbs) {
     const command = program.command(verb.name).description(verb.description).helpGroup(verb.group);
-    if ('argument' in verb) command.addArgument(argumentOf(verb.argument));
+    if ('argument' in verb) command.addArgument(argumentOf(verb.name, verb.argument));
     if (argv && !argv.includes(verb.name)) continue;
 
+    throwOnExit(command, argv);
     const ofAllVerbs = 'Options of all verbs:';
     for (const option of verb.options) command.addOption(optionOf(option));
     for (const option of commonOptions(verb)) command.addOption(optionOf(option).helpGroup(ofAllVerbs));
     command
       .addHelpOption(optionOf(helpOption).helpGroup(ofAllVerbs))
       .addHelpText('after', `\nExamples:\n${commandLines(verb.examples)}`)
-      .configureOutput({ outputError: usagePrinter(verb) })
       .action(async () => {
         const run = await loadVerb(verb.name);
         done(await run(new Call(context, command.opts<CommonOptions>()), command.args));
@@ -153,15 +154,33 @@ export function createProgram(
   return program;
 }
 
-function argumentOf({ form, description, choices, default: usual }: Required<VerbDefinition>['argument']): Argument {
-  const argument = new Argument(form, description).default(usual);
-  return choices ? argument.choices(choices) : argument;
+/** Makes commander throw where it would exit. A mistake on the command line becomes a CommandLineError. */
+function throwOnExit(command: Command, argv: readonly string[] = []): void {
+  command.exitOverride(error => {
+    if (error.exitCode === 0 || error.code === 'commander.help') throw error;
+    throw new CommandLineError(...explainUsage(error, command, argv));
+  });
 }
 
-function optionOf({ flags, description, choices, default: usual, each, hidden = false }: OptionDefinition): Option {
+function argumentOf(
+  verb: VerbName,
+  { form, description, choices, default: usual }: Required<VerbDefinition>['argument'],
+): Argument {
+  const argument = new Argument(form, description).default(usual);
+  return choices ? argument.choices(choices).argParser(createChoiceParser(`muster ${verb}`, choices)) : argument;
+}
+
+function optionOf({
+  flags,
+  description,
+  choices,
+  default: usual,
+  repeatable,
+  hidden = false,
+}: OptionDefinition): Option {
   const option = new Option(flags, description).hideHelp(hidden).default(usual);
-  if (each) option.argParser((value: string, before?: readonly string[]) => [...(before ?? []), value]);
-  return choices ? option.choices(choices) : option;
+  if (repeatable) option.argParser((value: string, before?: readonly string[]) => [...(before ?? []), value]);
+  return choices ? option.choices(choices).argParser(createChoiceParser(`--${option.name()}`, choices)) : option;
 }
 
 /** Returns the part of `--help` below the options. */

@@ -5,7 +5,8 @@ import { openScreen } from '../report/live/screen.ts';
 import { createProgressLines } from '../report/phrases/journal.ts';
 import { outcomeMeaning } from '../report/phrases/outcome.ts';
 import type { Report } from '../report/report.ts';
-import { fitted, type Call } from './context.ts';
+import { fitted } from './stderr.ts';
+import type { Call } from './call.ts';
 
 export interface ProgressOutput {
   readonly sink: EventSink;

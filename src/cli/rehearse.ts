@@ -17,24 +17,13 @@ import { renderJson } from '../report/report.ts';
 import { renderText } from '../report/text/report.ts';
 import { wrap } from '../report/text/wrap.ts';
 import { completeUnitName } from '../systemd/unit-name.ts';
-import { Call, complain, misplaced, wrongValue, type CallStyle } from './context.ts';
-import { unknownNames } from './did-you-mean.ts';
+import { misplaced, unknownNames, wrongValue } from './usage-errors.ts';
+import { Call, type CallStyle } from './call.ts';
 import { resolveNames } from './prerequisite-names.ts';
 import { startProgress } from './progress.ts';
+import type { VerbOptions } from './verbs.ts';
 
-interface RehearseOptions {
-  /** The values of `--delay`, each like `NAME=30s`. */
-  readonly delay?: readonly string[];
-  readonly never?: readonly string[];
-  /** The values of `--flap`, each `NAME` or `NAME=PERIOD`. */
-  readonly flap?: readonly string[];
-  /** The values of `--fail`, each `UNIT` or `UNIT:TIMES`. */
-  readonly fail?: readonly string[];
-  readonly shutdownAt?: string;
-  readonly seed?: string;
-  readonly scenario?: string;
-  readonly explore?: string;
-}
+type RehearseOptions = VerbOptions<'rehearse'>;
 
 const flapPeriod = '2s';
 
@@ -43,7 +32,7 @@ export async function rehearse(call: Call<RehearseOptions>): Promise<number> {
   const { options } = call;
   // Accept a muster.yaml that other users can write, because a simulation runs none of its commands.
   const config = await loadOrExplain(call, { trusting: true });
-  if (options.explore !== undefined) refuseBesideExplore(call);
+  if (options.explore !== undefined) refuseBesideExplore(options);
 
   const base = options.scenario === undefined ? fairWeather : await loadScenario(call, options.scenario, config);
   const scenario = withFlags(base, config, options);
@@ -58,14 +47,14 @@ export async function rehearse(call: Call<RehearseOptions>): Promise<number> {
 
   // Print progress as plain lines without redrawing, because a simulated run ends at once.
   const quiet = options.quiet === true || options.format !== 'text';
-  const progress = startProgress(new Call(call, { ...options, plain: true, quiet }));
+  const progress = startProgress(new Call(call, { ...options, plain: true, ...(quiet && { quiet }) }));
   const { report, exitCode } = await play(config, scenario, { ...settings, sinks: [progress.sink] });
   await progress.close();
   call.print(report, { text: renderText, json: renderJson, svg: renderSvg, html: renderHtml });
   return exitCode;
 }
 
-function refuseBesideExplore({ options }: Call<RehearseOptions>): void {
+function refuseBesideExplore(options: RehearseOptions): void {
   const { delay, never, flap, fail, shutdownAt, scenario, format } = options;
   for (const [name, value] of Object.entries({ delay, never, flap, fail, 'shutdown-at': shutdownAt, scenario }))
     if (value) throw new UserError('explore-alone', { option: `--${name}` });
@@ -81,7 +70,7 @@ async function loadScenario(call: Call, path: string, config: Config): Promise<S
 
   const { scenario, diagnostics } = readScenario({ file, text }, config);
   if (scenario) return scenario;
-  complain(call, printDiagnostics(diagnostics, [{ file, text }]));
+  call.complain(printDiagnostics(diagnostics, [{ file, text }]));
   throw new UserError('scenario-invalid', { problems: count(diagnostics.length, 'problem') });
 }
 

@@ -28,25 +28,27 @@ import { foldLine } from '../report/text/steps.ts';
 import { advanced } from '../report/to-report.ts';
 import { wholeBoot } from '../report/whole-boot.ts';
 import { readLiveRun, type LiveRun } from '../status/live-run.ts';
-import { misplaced, wrongValue, type Call } from './context.ts';
+import { misplaced, wrongValue } from './usage-errors.ts';
+import type { Call } from './call.ts';
+import type { VerbOptions } from './verbs.ts';
 
 /**
- * An invocation of `muster report` with its options. `--compare` takes a boot or `all`; without a value it is true,
+ * `--compare` takes a boot or `all`; without a value it is true,
  * which means the previous boot.
  */
-type ReportCall = Call<{ boot?: string; run?: string; list?: boolean; compare?: string | true }>;
+type ReportCall = Call<VerbOptions<'report'>>;
 
 /** Shows one run, lists all kept runs, or compares one with others. */
 export async function report(call: ReportCall): Promise<number> {
-  expectCompatibleOptions(call);
+  expectCompatibleOptions(call.options);
 
   const live = await readLiveRun(call);
-  if (live?.running && asksForPresent(call)) showReport(call, advanced(live.report, live.running.sinceWritten));
+  if (live?.running && asksForPresent(call.options)) showReport(call, advanced(live.report, live.running.sinceWritten));
   else showKept(call, await readKept(call, live));
   return exitStatus.success;
 }
 
-function expectCompatibleOptions({ options }: ReportCall): void {
+function expectCompatibleOptions(options: VerbOptions<'report'>): void {
   const { run, list, compare: against, format } = options;
   if (list && run !== undefined) throw misplaced('--run', '--list shows every run');
   if (list && against !== undefined) throw misplaced('--compare', '--list shows every run');
@@ -58,9 +60,9 @@ function expectCompatibleOptions({ options }: ReportCall): void {
  * True if `muster report` should show the run in progress, if there is one. That requires a format for people, and none
  * of `--boot`, `--run`, `--list` and `--compare`.
  */
-function asksForPresent(call: ReportCall): boolean {
-  const { boot, run, list, compare: against } = call.options;
-  return boot === undefined && run === undefined && !list && against === undefined && isForPeople(call);
+function asksForPresent(options: VerbOptions<'report'>): boolean {
+  const { boot, run, list, compare: against } = options;
+  return boot === undefined && run === undefined && !list && against === undefined && isForPeople(options);
 }
 
 function showKept(call: ReportCall, boots: Boots): void {
@@ -91,7 +93,7 @@ function showComparison(call: ReportCall, boots: Boots, boot: KeptBoot, against:
 function showRun(call: ReportCall, boot: KeptBoot): void {
   const { options } = call;
   const asked = chooseRun(boot, options.run);
-  const { report, number } = options.run === undefined && isForPeople(call) ? realStart(boot, asked) : asked;
+  const { report, number } = options.run === undefined && isForPeople(call.options) ? realStart(boot, asked) : asked;
 
   if (options.boot === undefined && boot.offset !== 0)
     sayAbove(call, 'report-earlier-boot', { boot: `boot ${boot.offset}` });
@@ -103,7 +105,7 @@ function showRun(call: ReportCall, boot: KeptBoot): void {
  * True if the output format is text, HTML or SVG. Only these formats may show a run in progress, because programs that
  * read the others need a final outcome.
  */
-function isForPeople({ options }: Call): boolean {
+function isForPeople(options: VerbOptions<'report'>): boolean {
   return ['text', 'html', 'svg'].includes(options.format);
 }
 
@@ -121,7 +123,7 @@ function showReport(call: ReportCall, report: Report, isOfThisBoot = true): void
   // The system clock may have been set since the run began, so the Prometheus metrics get a corrected start time. An
   // alert in docs/report.md compares that time with the kernel's boot time, which moves with the clock.
   const prometheus = () => renderPrometheus(isOfThisBoot ? startedByToday(report, call.host.clock) : report);
-  const shown = isForPeople(call) && call.options.run === undefined ? wholeBoot(report) : report;
+  const shown = isForPeople(call.options) && call.options.run === undefined ? wholeBoot(report) : report;
   const pictures = { svg: renderSvg, html: renderHtml };
   call.print(shown, { text: renderText, json: renderJson, junit: renderJunit, prometheus, ...pictures });
 }

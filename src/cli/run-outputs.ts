@@ -11,7 +11,7 @@ import type { Ports } from '../ports.ts';
 import { followAbsence } from '../report/live/absence.ts';
 import { createStatusNotifier } from '../report/live/service-status.ts';
 import { createStateFile } from '../report/state-file.ts';
-import type { Call } from './context.ts';
+import type { Call } from './call.ts';
 import type { ProgressOutput } from './progress.ts';
 
 /**

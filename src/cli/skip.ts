@@ -2,16 +2,16 @@ import { chooseSkips, describeRun, findCurrentRun, requestSkips } from '../contr
 import { isIndispensable } from '../engine/ending.ts';
 import { printableLines } from '../lib/terminal-text.ts';
 import { joinNames } from '../lib/text.ts';
-import { UserError } from '../messages/catalogue.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
-import type { Call } from './context.ts';
+import type { Call } from './call.ts';
 import { resolveNames } from './prerequisite-names.ts';
+import { createNeedsRootError } from './usage-errors.ts';
 
 /** Makes the current run stop waiting for these prerequisites, and waits until it has done so. */
 export async function skip(call: Call, words: readonly string[]): Promise<number> {
   const what = 'muster skip changes what the current run waits for';
-  if (!call.isPrivileged) throw new UserError('needs-root', { what, look: 'muster status' });
+  if (!call.isPrivileged) throw createNeedsRootError(what, 'muster status');
 
   const { report: before, key } = await findCurrentRun(call);
   const names = resolveNames(words, before.prerequisites, 'the current run');

@@ -7,15 +7,17 @@ import { checkLine, healthOf } from '../status/health.ts';
 import { inspectCluster } from '../status/inspect-cluster.ts';
 import { inspectNode } from '../status/inspect.ts';
 import { renderStatus } from '../status/text.ts';
-import { misplaced, type Call } from './context.ts';
+import { misplaced } from './usage-errors.ts';
+import type { Call } from './call.ts';
 import { watchStatus } from './watch-status.ts';
+import type { VerbOptions } from './verbs.ts';
 
-type StatusCall = Call<{ cluster?: boolean; watch?: boolean; check?: boolean }>;
+type StatusCall = Call<VerbOptions<'status'>>;
 
 /** Shows the current or last run and the services, or all nodes of the cluster. Without root it may see less. */
 export async function status(call: StatusCall): Promise<number> {
   const { cluster, watch } = call.options;
-  expectCompatibleOptions(call);
+  expectCompatibleOptions(call.options);
 
   const exitCode = await call.interruptible(signal => {
     if (cluster) return showCluster(call, signal);
@@ -26,23 +28,23 @@ export async function status(call: StatusCall): Promise<number> {
   return watch && exitCode === exitStatus.sigint ? exitStatus.success : exitCode;
 }
 
-function isForMonitoring({ options }: StatusCall): boolean {
+function isForMonitoring(options: VerbOptions<'status'>): boolean {
   return options.check === true || options.format === 'prometheus';
 }
 
-function expectCompatibleOptions(call: StatusCall): void {
-  const { cluster, watch, quiet } = call.options;
+function expectCompatibleOptions(options: VerbOptions<'status'>): void {
+  const { cluster, watch, quiet } = options;
   const onlyOnce = '--check and --format prometheus show only this node, and only once';
   const onlyHere = 'muster status --watch shows this node; of the cluster: watch -n 2 muster status --cluster';
 
-  if (isForMonitoring(call) && (watch || cluster)) throw misplaced(watch ? '--watch' : '--cluster', onlyOnce);
+  if (isForMonitoring(options) && (watch || cluster)) throw misplaced(watch ? '--watch' : '--cluster', onlyOnce);
   if (watch && cluster) throw misplaced('--cluster', onlyHere);
   if (watch && quiet) throw misplaced('--quiet', 'muster status --watch only shows something');
 }
 
 async function showNode(call: StatusCall, signal: AbortSignal): Promise<number> {
   const { check, format } = call.options;
-  const view = await inspectNode(call, signal, { isBrief: isForMonitoring(call) && format !== 'json' });
+  const view = await inspectNode(call, signal, { isBrief: isForMonitoring(call.options) && format !== 'json' });
 
   const text = check ? () => checkLine(healthOf(view)) : renderStatus;
   call.print(view, { text, json: statusDocument, prometheus: renderStatusMetrics });

@@ -35,13 +35,16 @@ import { toReport } from '../report/to-report.ts';
 import { wholeBoot } from '../report/whole-boot.ts';
 import { readState } from '../status/live-run.ts';
 import { guardOf } from '../status/node-files.ts';
-import { Call, misplaced, withConsole } from './context.ts';
+import { withConsole } from './context.ts';
+import { misplaced } from './usage-errors.ts';
+import { Call } from './call.ts';
 import { resolveNames } from './prerequisite-names.ts';
 import { startProgress } from './progress.ts';
 import { RunOutputs } from './run-outputs.ts';
-import { refreshAfterRun } from './setup.ts';
+import { refreshAfterRun } from './refresh.ts';
+import type { VerbOptions } from './verbs.ts';
 
-type UpCall = Call<{ dryRun?: boolean; recover?: boolean; yes?: boolean; without?: readonly string[] }>;
+type UpCall = Call<VerbOptions<'up'>>;
 
 export async function up(call: UpCall): Promise<number> {
   try {

@@ -1,6 +1,7 @@
 /**
  * The verbs and their options. The parser, `--help`, completion and the man page are made from this.
  */
+import type { InferOptions } from '@commander-js/extra-typings';
 
 /** The fields that an argument and an option have in common. */
 export interface ValueDefinition {
@@ -9,11 +10,11 @@ export interface ValueDefinition {
   readonly default?: string;
 }
 
-export interface OptionDefinition extends ValueDefinition {
+export interface OptionDefinition<Flags extends string = string> extends ValueDefinition {
   /** The flags in commander's form: `-c, --config <file>`, `--without <name...>`. */
-  readonly flags: string;
+  readonly flags: Flags;
   /** True if the option may be given several times. */
-  readonly each?: boolean;
+  readonly repeatable?: boolean;
   /** True if the option is accepted but not shown. */
   readonly hidden?: boolean;
 }
@@ -38,11 +39,17 @@ export interface VerbDefinition {
 }
 
 /** Defines a command-line option. Keep its description to twelve words, as docs/wording.md requires. */
-function option(flags: string, description: string, more?: Partial<OptionDefinition>): OptionDefinition {
+function option<Flags extends string>(
+  flags: Flags,
+  description: string,
+  more?: Pick<OptionDefinition, 'choices' | 'default' | 'hidden'>,
+): OptionDefinition<Flags> {
   return { flags, description, ...more };
 }
 
-const repeatable = (flags: string, description: string): OptionDefinition => ({ flags, description, each: true });
+function repeatable<Flags extends string>(flags: Flags, description: string) {
+  return { flags, description, repeatable: true } as const;
+}
 
 const dailyWork = 'Daily work:';
 const lookAhead = 'Test and plan, start nothing:';
@@ -268,7 +275,32 @@ export const verbs = [
 
 export type VerbName = (typeof verbs)[number]['name'];
 
-export function commonOptions({ formats = ['text', 'json'], hidesFile = false }: VerbDefinition): OptionDefinition[] {
+/** The values that commander parses from these options. `--may-stop <resource...>` gives `mayStop?: string[]`. */
+type ParsedOptions<Definitions> = Definitions extends readonly [infer First extends OptionDefinition, ...infer Rest]
+  ? InferOptions<
+      ParsedOptions<Rest>,
+      First['flags'],
+      undefined,
+      First extends { repeatable: true } ? string[] : undefined,
+      false
+    >
+  : unknown;
+
+/** The parsed options that every verb takes. `--format` has a default, so it is always set. */
+export type CommonOptions = Readonly<ParsedOptions<ReturnType<typeof defineCommonOptions>> & { format: string }>;
+
+/** All parsed options of one verb. */
+export type VerbOptions<Name extends VerbName> = CommonOptions &
+  Readonly<ParsedOptions<Extract<(typeof verbs)[number], { name: Name }>['options']>>;
+
+export function commonOptions({
+  formats = ['text', 'json'],
+  hidesFile = false,
+}: VerbDefinition): readonly OptionDefinition[] {
+  return defineCommonOptions(formats, hidesFile);
+}
+
+function defineCommonOptions(formats: readonly string[], hidesFile: boolean) {
   return [
     option('-c, --config <file>', 'the prerequisites file (default: /etc/muster/muster.yaml and muster.d/*.yaml)', {
       hidden: hidesFile,
@@ -282,7 +314,7 @@ export function commonOptions({ formats = ['text', 'json'], hidesFile = false }:
       choices: ['auto', 'always', 'never'],
       default: 'auto',
     }),
-  ];
+  ] as const;
 }
 
 interface FlagParts {

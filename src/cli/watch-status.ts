@@ -10,7 +10,7 @@ import { inspectNode } from '../status/inspect.ts';
 import { statePath } from '../status/live-run.ts';
 import { renderStatus } from '../status/text.ts';
 import type { StatusView } from '../status/view.ts';
-import { Call, withConsole } from './context.ts';
+import type { Call } from './call.ts';
 
 /**
  * The usual time between two refreshes. muster must poll, because the elapsed time on screen advances and the services
@@ -42,7 +42,7 @@ export async function watchStatus(call: Call, signal: AbortSignal): Promise<numb
   while (call.console.outIsOpen()) {
     changed = new AbortController();
     let notices = '';
-    const noting = new Call(withConsole(call, { err: text => (notices += text) }), call.options);
+    const noting = call.withStderr(text => (notices += text));
     const known = forecast && clock.now() - forecast.at < forecastLasts ? forecast.nextBoot : undefined;
     const view = await inspectNode(noting, signal, {}, known);
     if (known === undefined) forecast = { at: clock.now(), nextBoot: view.nextBoot };

@@ -1,13 +1,13 @@
 import { abandonedLockspace } from '../cluster/dlm.ts';
 import { UserError } from '../messages/catalogue.ts';
-import type { Operator } from './operator.ts';
+import type { Call } from '../cli/call.ts';
 
 /**
  * Refuses a manual cluster start if the kernel still has a dlm lockspace that no dlm_controld serves. dlm's resource
  * agent would reset such a node. At boot muster starts anyway, because the reset brings the node back, whereas a
  * refusal would leave it down.
  */
-export async function refuseWithAbandonedLockspace(caller: Operator): Promise<void> {
+export async function refuseWithAbandonedLockspace(caller: Call): Promise<void> {
   const found = caller.atBoot || caller.bus === 'user' ? undefined : await abandonedLockspace(caller.host.files);
   if (found) throw new UserError('needs-reboot', { message: found.message, remedy: found.remedy });
 }

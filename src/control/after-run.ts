@@ -14,7 +14,7 @@ import { addRun } from '../report/history.ts';
 import type { Report } from '../report/report.ts';
 import { logSteps } from '../report/text/steps.ts';
 import { diskLimit, type FileToRun } from './load.ts';
-import type { Operator } from './operator.ts';
+import type { Call } from '../cli/call.ts';
 import { endBootRun } from './take-lock.ts';
 
 /** The outcomes of `muster up` after which an administrator has to act. */
@@ -24,10 +24,7 @@ const needsSomebody: ReadonlySet<Outcome> = new Set<Outcome>(['failed', 'held', 
  * Writes a bad outcome of a boot on the console, because an administrator there cannot see the journal. A quoted log
  * line stays in the text, because users of this node cannot read the console as they can a report.
  */
-export async function alertConsole(
-  { atBoot, system }: Operator,
-  { outcome, reason, advice }: RunResult,
-): Promise<void> {
+export async function alertConsole({ atBoot, system }: Call, { outcome, reason, advice }: RunResult): Promise<void> {
   if (!atBoot || !needsSomebody.has(outcome)) return;
   for (const line of [`muster: ${outcome}: ${reason}`, ...logSteps(advice)]) await system.tellConsole(line);
 }
@@ -36,7 +33,7 @@ export async function alertConsole(
  * Saves the run's report, and a copy of muster.yaml that later boots use if the original is invalid. A failure to save
  * that copy is not printed, so that a full disk gives only one message.
  */
-export async function keepRecords(caller: Operator, report: Report, toKeep: FileToRun['toKeep']): Promise<void> {
+export async function keepRecords(caller: Call, report: Report, toKeep: FileToRun['toKeep']): Promise<void> {
   const adding = caller.within(diskLimit, addRun(caller.history, report));
   const keeping = toKeep && caller.system.userId === 0 && keepValid(toKeep, caller.host.files).catch(logError);
   const [added] = await Promise.all([adding, keeping && caller.within(diskLimit, keeping)]);
@@ -49,7 +46,7 @@ export async function keepRecords(caller: Operator, report: Report, toKeep: File
  * Further retries would interfere with that administrator's work.
  */
 export async function leaveToAdministrator(
-  caller: Operator,
+  caller: Call,
   outcome: Outcome,
   report: Report,
   ports: Ports,

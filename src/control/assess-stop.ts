@@ -14,7 +14,7 @@ import { objectionsToStop, type Objection } from '../services/stop-objections.ts
 import { askNextBoot } from '../status/next-boot.ts';
 import { load } from '../status/node-files.ts';
 import { isUp } from '../systemd/systemd.ts';
-import type { Operator } from './operator.ts';
+import type { Call } from '../cli/call.ts';
 
 export interface StopTerms {
   /** True if a lost resource, a node that would not come back, and a check without an answer forbid the stop. */
@@ -38,7 +38,7 @@ const idleLimit: Milliseconds = 30_000;
 
 /** `running` are the units that would be stopped. */
 export async function assessStop(
-  caller: Operator,
+  caller: Call,
   { strict, mayStop, running }: StopTerms & { readonly running: readonly string[] },
   ports: Ports,
   signal: AbortSignal,
@@ -142,7 +142,7 @@ function unfinishedChecks(nextBoot: NextBoot | undefined): Objection[] {
 
 /** A plain stop may be urgent, so it takes the answers that monitoring has. */
 async function forecast(
-  caller: Operator,
+  caller: Call,
   strict: boolean,
   ports: Ports,
   signal: AbortSignal,

@@ -14,13 +14,13 @@ import type { Ports } from '../ports.ts';
 import { bootOf } from '../report/boot-so-far.ts';
 import type { StateDocument } from '../report/state-file.ts';
 import { startedWithoutMuster } from '../report/wait-ending.ts';
-import type { Operator } from './operator.ts';
+import type { Call } from '../cli/call.ts';
 
 /**
  * Returns the number of this attempt of muster.service and the time spent so far, or undefined for the first attempt.
  * Both come from the previous run's state file in /run, so a hanging disk cannot delay the start.
  */
-export function attemptAfter(state: StateDocument | undefined, caller: Operator): Attempt | undefined {
+export function attemptAfter(state: StateDocument | undefined, caller: Call): Attempt | undefined {
   if (state?.report.trigger !== 'boot' || state.report.bootId !== caller.system.identity().bootId) return undefined;
   const { outcome, exitCode, attempt, durationMs, prerequisites } = state.report;
   // The previous run counts as an attempt only if it crashed or exited with `restartStatus`, because systemd restarts
@@ -41,7 +41,7 @@ const askingLimit: Milliseconds = 1000;
 /** Returns what this boot has done before the run that begins now, or undefined if muster.service has not run in it. */
 export async function bootBefore(
   state: StateDocument | undefined,
-  caller: Operator,
+  caller: Call,
   ports: Ports,
 ): Promise<BootSoFar | undefined> {
   if (state?.report.bootId !== caller.system.identity().bootId) return undefined;
@@ -67,7 +67,7 @@ export async function bootBefore(
  * Returns the latest time at which the previous run may itself have stopped corosync, so that a later stop counts as
  * somebody else's. For a boot run that stopped nothing, that is the time at which it began.
  */
-export async function lastStopBy(state: StateDocument | undefined, caller: Operator): Promise<Milliseconds> {
+export async function lastStopBy(state: StateDocument | undefined, caller: Call): Promise<Milliseconds> {
   if (state === undefined) return 0;
 
   const { report, writtenAtMs } = state;
@@ -78,7 +78,7 @@ export async function lastStopBy(state: StateDocument | undefined, caller: Opera
   return report.outcome === null ? caller.host.clock.now() : writtenAtMs;
 }
 
-async function mayHaveStopped({ report, pid }: StateDocument, { host, system }: Operator): Promise<boolean> {
+async function mayHaveStopped({ report, pid }: StateDocument, { host, system }: Call): Promise<boolean> {
   const daemons = report.services.filter(({ unit }) => clusterDaemons.includes(unit));
   if (daemons.every(({ attempts }) => attempts.length === 0)) return false;
   // systemd may stop a daemon after a failure, and an earlier version of muster leaves no note.

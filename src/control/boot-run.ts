@@ -16,7 +16,7 @@ import { scope } from '../lib/async.ts';
 import type { UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
 import { load } from '../status/node-files.ts';
-import type { Operator } from './operator.ts';
+import type { Call } from '../cli/call.ts';
 
 export interface Heartbeat extends Disposable {
   /** From this call on, heartbeats also depend on the gate's loop. */
@@ -27,7 +27,7 @@ export interface Heartbeat extends Disposable {
  * At boot, sends heartbeats until the returned object is disposed of. They keep muster-fallback.service from starting
  * the cluster itself.
  */
-export function signsOfLife(caller: Operator, ports: Ports): Heartbeat {
+export function signsOfLife(caller: Call, ports: Ports): Heartbeat {
   let probeGate: GateProbe = () => Promise.resolve();
   const living = scope();
   if (caller.atBoot) void giveSignsOfLife(caller.system.giveSign, ports, living.signal, () => probeGate());
@@ -38,7 +38,7 @@ export function signsOfLife(caller: Operator, ports: Ports): Heartbeat {
  * Informs muster-fallback.service that the run has ended or will be retried. A run that could not reach systemd sends
  * nothing, so that the fallback starts the cluster.
  */
-export function giveLastSign({ atBoot, system }: Operator, { exitCode, lostSystemd }: RunResult): void {
+export function giveLastSign({ atBoot, system }: Call, { exitCode, lostSystemd }: RunResult): void {
   if (atBoot && !lostSystemd) system.giveSign(exitCode === restartStatus ? 'again' : 'ended');
 }
 
@@ -46,7 +46,7 @@ export function giveLastSign({ atBoot, system }: Operator, { exitCode, lostSyste
  * If the cluster is disabled (`pcs cluster disable`), asks systemd to stop muster.service and returns true. A stop,
  * unlike a normal exit or a failure, triggers no hook that reports a cluster start.
  */
-export async function endIfDisabled(caller: Operator, config: Config, ports: Ports): Promise<boolean> {
+export async function endIfDisabled(caller: Call, config: Config, ports: Ports): Promise<boolean> {
   if (!caller.atBoot || !(await isClusterDisabled(config, ports))) return false;
   const { service } = await ports.systemd.details(bootUnit);
   if (service?.mainPid !== caller.system.identity().pid) return false;
@@ -63,7 +63,7 @@ export async function endIfDisabled(caller: Operator, config: Config, ports: Por
  * Shows in `systemctl status` and on the console why `muster up` could not begin, because no report exists then.
  * Returns an exit status if systemd should restart muster, and otherwise rethrows the error.
  */
-export async function announceRefusal(caller: Operator, error: UserError): Promise<number> {
+export async function announceRefusal(caller: Call, error: UserError): Promise<number> {
   const { system, atBoot } = caller;
   const isFile = error.code === 'file-invalid';
   let reason = error.message;

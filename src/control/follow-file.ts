@@ -8,7 +8,7 @@ import { ignoreAbort, oneAtATime } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { count } from '../lib/text.ts';
 import { load } from '../status/node-files.ts';
-import type { Operator } from './operator.ts';
+import type { Call } from '../cli/call.ts';
 
 /**
  * How long muster.yaml must stay unchanged before muster reloads it. An editor or `cp` may write it in steps, and half
@@ -22,13 +22,13 @@ export class FileFollower {
    * The texts of muster.yaml and its drop-ins at the last successful reload. It is undefined before the first reload.
    */
   taken: readonly SourceText[] | undefined;
-  readonly #caller: Operator;
+  readonly #caller: Call;
   #seen: string;
 
   /**
    * `read` holds the texts of muster.yaml and its drop-ins at the start of the run, against which changes are detected.
    */
-  constructor(caller: Operator, read: readonly SourceText[]) {
+  constructor(caller: Call, read: readonly SourceText[]) {
     this.#caller = caller;
     this.#seen = contentOf(read);
   }

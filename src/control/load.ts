@@ -11,7 +11,7 @@ import type { Milliseconds } from '../lib/duration.ts';
 import { count } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
 import { load, type LoadOptions } from '../status/node-files.ts';
-import type { Operator } from './operator.ts';
+import type { Call } from '../cli/call.ts';
 
 /**
  * The time limit for reading or saving muster's own records. A hanging disk must delay neither the boot nor the next
@@ -20,12 +20,12 @@ import type { Operator } from './operator.ts';
 export const diskLimit: Milliseconds = 20_000;
 
 /** Reads the file. If it is invalid, this prints all problems and throws. */
-export async function loadOrExplain(caller: Operator, options?: LoadOptions): Promise<Config> {
+export async function loadOrExplain(caller: Call, options?: LoadOptions): Promise<Config> {
   const loaded = await load(caller, options);
   return loaded.config ?? refuse(caller, loaded);
 }
 
-function refuse(caller: Operator, { diagnostics = [], sources }: LoadResult): never {
+function refuse(caller: Call, { diagnostics = [], sources }: LoadResult): never {
   // Each line begins with file:line:column, which editors understand.
   caller.complain(printDiagnostics(diagnostics, sources));
   throw new UserError('file-invalid', { problems: count(diagnostics.length, 'problem') });
@@ -47,7 +47,7 @@ export interface FileToRun {
  * Reads muster.yaml for `muster up`. If it is invalid at boot, muster uses the last valid copy and says so on the
  * console and in the journal.
  */
-export async function loadToRun(caller: Operator): Promise<FileToRun> {
+export async function loadToRun(caller: Call): Promise<FileToRun> {
   const { system, usesBootFile } = caller;
   const loaded = await load(caller);
   const { sources } = loaded;

@@ -8,7 +8,7 @@ import { labelled, UserError } from '../messages/catalogue.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import type { Ports } from '../ports.ts';
 import { refuseWithAbandonedLockspace } from './abandoned-lockspace.ts';
-import type { Operator } from './operator.ts';
+import type { Call } from '../cli/call.ts';
 import { endInterrupted, printObjections, stopServices, stopSignal } from './stop-services.ts';
 
 export interface RecoverRequest {
@@ -29,7 +29,7 @@ export interface Recovered {
 
 /** The options, machine access and abort signal that all steps of `muster up --recover` share. */
 interface Repair extends RecoverRequest {
-  readonly caller: Operator;
+  readonly caller: Call;
   readonly ports: Ports;
   readonly signal: AbortSignal;
 }
@@ -38,7 +38,7 @@ interface Repair extends RecoverRequest {
  * Resumes or stops services that are active but do not work, after the user has confirmed. The following run starts
  * them again. Throws UserError if that would be unsafe or fails.
  */
-export function recover(caller: Operator, request: RecoverRequest): Promise<Recovered> {
+export function recover(caller: Call, request: RecoverRequest): Promise<Recovered> {
   const signal = stopSignal(caller);
   const repairing = caller.withPorts(ports => proposeAndRepair({ ...request, caller, ports, signal }));
   return repairing.catch((error: unknown) => ({ exitCode: endInterrupted(caller, error, 'muster up') }));

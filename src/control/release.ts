@@ -1,4 +1,4 @@
-/** The steps of `muster release`, which lets a held node join its cluster again. */
+/** `muster release` lets a held node join its cluster again. */
 import { bootUnit } from '../gate/units.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
 import { guardFolder } from '../engine/guard.ts';
@@ -11,8 +11,11 @@ import { guardOf } from '../status/node-files.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { refuseWithAbandonedLockspace } from './abandoned-lockspace.ts';
 import { loadOrExplain } from './load.ts';
-import type { Operator } from './operator.ts';
+import type { Call } from '../cli/call.ts';
 import { takeLock } from './take-lock.ts';
+import { exitStatus } from '../messages/exit-status.ts';
+import { createNeedsRootError, misplaced } from '../cli/usage-errors.ts';
+import type { VerbOptions } from '../cli/verbs.ts';
 
 /**
  * How long `muster release` waits for systemd to stop muster.service. It is short, because that unit has no process
@@ -21,13 +24,32 @@ import { takeLock } from './take-lock.ts';
 const stopLimit: Milliseconds = 10_000;
 const logLimit: Milliseconds = 5_000;
 
-export type ReleaseResult = { readonly is: 'released' } | { readonly is: 'needless'; readonly reason: string };
+type ReleaseResult = { readonly is: 'released' } | { readonly is: 'needless'; readonly reason: string };
+
+/** Lets a node rejoin that muster has held back after a crash, and starts muster.service without waiting for it. */
+export async function release(call: Call<VerbOptions<'release'>>): Promise<number> {
+  const { user, once = false } = call.options;
+  if (user) throw misplaced('--user', 'the rejoin guard is about the cluster of this machine');
+  const what = 'muster release lets this node join its cluster';
+  if (!call.isPrivileged) throw createNeedsRootError(what, 'muster status');
+
+  const finish = (released: boolean, detail: string) => {
+    call.print({ schema: 'muster.release/1', released, detail }, { text: () => `${detail}\n` });
+    return exitStatus.success;
+  };
+
+  const result = await releaseGuard(call, once);
+  if (result.is === 'needless') return finish(false, `nothing to release, because ${result.reason}`);
+  return call.interruptible(signal =>
+    call.withPorts(async ports => finish(true, await startReleased(call, once, ports, signal))),
+  );
+}
 
 /**
  * Lets a node rejoin that muster holds back after a crash. Does nothing if the node is not held or its cluster is
  * running.
  */
-export async function releaseGuard(caller: Operator, once: boolean): Promise<ReleaseResult> {
+async function releaseGuard(caller: Call, once: boolean): Promise<ReleaseResult> {
   await refuseWithAbandonedLockspace(caller);
   const guard = guardOf(caller, await loadOrExplain(caller));
   // Take the lock that `muster up` uses. Otherwise a concurrent run could miss this release and keep the node out of
@@ -51,12 +73,7 @@ export async function releaseGuard(caller: Operator, once: boolean): Promise<Rel
 }
 
 /** Logs the release and starts muster.service without waiting for it. Returns the confirmation to print. */
-export async function startReleased(
-  caller: Operator,
-  once: boolean,
-  ports: Ports,
-  signal: AbortSignal,
-): Promise<string> {
+async function startReleased(caller: Call, once: boolean, ports: Ports, signal: AbortSignal): Promise<string> {
   await audit(caller, once ? 'muster release --once' : 'muster release', signal);
 
   const reason = await startUnit(ports, signal);
@@ -66,7 +83,7 @@ export async function startReleased(
 }
 
 /** Records in the journal who released the node. */
-async function audit({ console, system, host, notice }: Operator, command: string, signal: AbortSignal): Promise<void> {
+async function audit({ console, system, host, notice }: Call, command: string, signal: AbortSignal): Promise<void> {
   const { SUDO_USER: sudo, LOGNAME: name = 'root' } = console.environment;
   const text = `${sudo ?? name} released ${system.identity().host} (${command}), so it may rejoin the cluster`;
   const argv = ['systemd-cat', '--identifier=muster', '--priority=notice', 'echo', text];

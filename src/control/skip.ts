@@ -10,13 +10,13 @@ import { outcomeWords } from '../report/phrases/outcome.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
 import { parseSkips, skipFileName, writeSkips, type RunKey } from '../report/skip-file.ts';
 import { readLiveRun } from '../status/live-run.ts';
-import type { Operator } from './operator.ts';
+import type { Call } from '../cli/call.ts';
 
 /**
  * The file through which `muster skip` sends requests to the running `muster up`. So muster needs no socket, and only
  * the folder's owner can send a request.
  */
-export const skipPath = ({ runtime }: Operator): string => `${runtime}/${skipFileName}`;
+export const skipPath = ({ runtime }: Call): string => `${runtime}/${skipFileName}`;
 
 /**
  * How long `muster skip` waits for the run to confirm the skip in its state file, which is written at most four times a
@@ -29,7 +29,7 @@ const pause: Milliseconds = 250;
  * Returns the report of the run in progress, and its pid and start time, by which a skip request addresses it. Throws
  * if no run is in progress.
  */
-export async function findCurrentRun(caller: Operator): Promise<{ report: Report; key: RunKey }> {
+export async function findCurrentRun(caller: Call): Promise<{ report: Report; key: RunKey }> {
   const live = await readLiveRun(caller);
   if (live?.running) return { report: live.report, key: { pid: live.running.pid, startedAt: live.report.startedAt } };
 
@@ -43,7 +43,7 @@ export async function findCurrentRun(caller: Operator): Promise<{ report: Report
  * Returns those named prerequisites that still block the run. Prints a notice for each of the others, such as one that
  * is already met.
  */
-export function chooseSkips(caller: Operator, report: Report, names: readonly string[]): string[] {
+export function chooseSkips(caller: Call, report: Report, names: readonly string[]): string[] {
   const settled = report.prerequisites.filter(
     prerequisite => names.includes(prerequisite.name) && !isOpen(prerequisite),
   );
@@ -77,7 +77,7 @@ function leftToSkip({ prerequisites, gateMs, events }: Report, names: readonly s
  * react in time.
  */
 export async function requestSkips(
-  caller: Operator,
+  caller: Call,
   asked: readonly string[],
   key: RunKey,
   signal: AbortSignal,
@@ -103,7 +103,7 @@ export async function requestSkips(
 }
 
 /** Adds the request to the file, and keeps the requests of others for the same run. */
-async function writeRequest(caller: Operator, asked: readonly string[], key: RunKey): Promise<void> {
+async function writeRequest(caller: Call, asked: readonly string[], key: RunKey): Promise<void> {
   const file = skipPath(caller);
   try {
     const others = parseSkips(await caller.host.files.read(file), key).filter(({ name }) => !asked.includes(name));
@@ -118,7 +118,7 @@ async function writeRequest(caller: Operator, asked: readonly string[], key: Run
  * Watches the request file of `muster skip`, and passes its requests to the current run until `over` aborts. An
  * unreadable file counts as no request.
  */
-export function followSkips(caller: Operator, orders: Orders, key: RunKey, over: AbortSignal): void {
+export function followSkips(caller: Call, orders: Orders, key: RunKey, over: AbortSignal): void {
   const passOn = oneAtATime(async () => {
     const text = await caller.host.files.read(skipPath(caller)).catch(logError);
     if (over.aborted) return;
@@ -128,7 +128,7 @@ export function followSkips(caller: Operator, orders: Orders, key: RunKey, over:
 }
 
 /** Names the user who runs this command, for the report. Behind sudo, that is the user who called sudo. */
-export function whoAsks({ console, system }: Operator): string {
+export function whoAsks({ console, system }: Call): string {
   if (system.userId !== 0) return `uid ${system.userId}`;
   const behindSudo = console.environment['SUDO_USER'];
   return behindSudo === undefined ? 'root' : `${printable(behindSudo.slice(0, 64))} (sudo)`;

@@ -19,7 +19,7 @@ import { objectionsToStop, type Objection } from '../services/stop-objections.ts
 import { load } from '../status/node-files.ts';
 import type { UnitState } from '../systemd/properties.ts';
 import { asObjection, assessStop, unaccepted, type Assessment, type StopTerms } from './assess-stop.ts';
-import type { Operator } from './operator.ts';
+import type { Call } from '../cli/call.ts';
 import { printObjections, stopServices } from './stop-services.ts';
 import { endBootRun } from './take-lock.ts';
 
@@ -56,7 +56,7 @@ interface Survey {
  * Returns the services of muster.yaml. If that is invalid, it returns corosync, corosync-qdevice, pacemaker and pcsd,
  * because a mistake must not prevent a stop.
  */
-export async function servicesToStop(caller: Operator): Promise<Services> {
+export async function servicesToStop(caller: Call): Promise<Services> {
   const { config, diagnostics, sources } = await load(caller);
   if (config) return config.services;
   caller.complain(printDiagnostics(diagnostics, sources));
@@ -66,7 +66,7 @@ export async function servicesToStop(caller: Operator): Promise<Services> {
 
 /** Stops the services in reverse order, unless that would harm the cluster. */
 export async function stopNode(
-  caller: Operator,
+  caller: Call,
   request: StopRequest,
   ports: Ports,
   signal: AbortSignal,
@@ -98,7 +98,7 @@ export async function stopNode(
 
 /** Says what the stop would do, and asks if need be. Returns the objections if nothing may be stopped. */
 async function refusalOf(
-  caller: Operator,
+  caller: Call,
   { force, dryRun, mayStop, strict }: StopRequest,
   { objections, nextBoot, losses = [], doubt }: Assessment,
   checkAgain: () => Promise<readonly Objection[]>,
@@ -126,18 +126,14 @@ async function refusalOf(
 }
 
 /** Taking the lock ends a boot that still waits. So `--strict` must refuse before that if the node would not return. */
-export async function refuseInBoot(
-  caller: Operator,
-  ports: Ports,
-  signal: AbortSignal,
-): Promise<StopResult | undefined> {
+export async function refuseInBoot(caller: Call, ports: Ports, signal: AbortSignal): Promise<StopResult | undefined> {
   if (caller.bus === 'user' || (await ports.systemd.unit(bootUnit)).activeState !== 'activating') return undefined;
   const assessment = await assessStop(caller, { strict: true, mayStop: [], running: [] }, ports, signal);
   if (assessment.objections.length === 0) return undefined;
   return { ...assessment, objections: refuse(caller, assessment.objections), exitCode: exitStatus.failure };
 }
 
-function printLosses(caller: Operator, losses: readonly Loss[]): void {
+function printLosses(caller: Call, losses: readonly Loss[]): void {
   if (losses.length > 0) printObjections(caller, labelled('resources-would-stop'), [asObjection(losses)]);
 }
 
@@ -149,7 +145,7 @@ async function surveyServices(services: Services, ports: Ports): Promise<Survey>
   return { units, states, running, stuck, isAllDown: running.length === 0 && !stuck };
 }
 
-function refuse(caller: Operator, objections: readonly Objection[]): readonly Objection[] {
+function refuse(caller: Call, objections: readonly Objection[]): readonly Objection[] {
   // Do not suggest `--force` while dlm locks are in use, because the cluster would then certainly fence this node.
   const anyway = objections.some(({ code }) => code === 'locks') ? [] : ['to stop anyway: muster down --force'];
   printObjections(caller, labelled('would-harm', { done: 'stopped' }), objections, ...anyway);
@@ -160,7 +156,7 @@ function refuse(caller: Operator, objections: readonly Objection[]): readonly Ob
  * Makes sure that neither muster.service nor muster-fallback.service starts the cluster again, and that muster.service
  * does not stay active.
  */
-async function withdrawBootUnit(caller: Operator, ports: Ports): Promise<void> {
+async function withdrawBootUnit(caller: Call, ports: Ports): Promise<void> {
   // Stop a muster.service that is still starting or waiting for its restart, because it would start the cluster again.
   if (await endBootRun(ports)) caller.notice('boot-run-ended');
   if (caller.bus === 'user') return;
@@ -178,20 +174,20 @@ async function withdrawBootUnit(caller: Operator, ports: Ports): Promise<void> {
 
 type Done = Pick<StopResult, 'exitCode' | 'services'>;
 
-function reportAllDown(caller: Operator, { units, states }: Survey): Done {
+function reportAllDown(caller: Call, { units, states }: Survey): Done {
   caller.say(`nothing to stop, because ${units.join(', ')} ${units.length === 1 ? 'is' : 'are'} down`);
   return { exitCode: exitStatus.success, services: states.toReversed().map(wasDown) };
 }
 
 /** Says what a stop would do, for a dry run. */
-function describeStop(caller: Operator, { running, stuck }: Survey): Done {
+function describeStop(caller: Call, { running, stuck }: Survey): Done {
   if (stuck) return reportResults(caller, [stuck]);
 
   caller.say(`muster down would stop ${running.toReversed().join(', then ')}`);
   return { exitCode: exitStatus.success };
 }
 
-async function performStop(caller: Operator, { units }: Survey, ports: Ports, signal: AbortSignal): Promise<Done> {
+async function performStop(caller: Call, { units }: Survey, ports: Ports, signal: AbortSignal): Promise<Done> {
   const services = await stopServices(caller, units, ports, signal);
   const done = reportResults(caller, services);
   if (done.exitCode === exitStatus.success && units.includes(pcsd)) await awaitPcsdRuby(caller, ports, signal);
@@ -202,12 +198,12 @@ async function performStop(caller: Operator, { units }: Survey, ports: Ports, si
  * Waits for pcsd's helper pcsd-ruby to stop. It can miss SIGTERM, and a reboot would then hang silently until its
  * timeout. muster waits for it last, so that it does not delay the cluster's stop.
  */
-async function awaitPcsdRuby(caller: Operator, ports: Ports, signal: AbortSignal): Promise<void> {
+async function awaitPcsdRuby(caller: Call, ports: Ports, signal: AbortSignal): Promise<void> {
   const [state] = await ports.systemd.list([pcsdRuby]);
   if (state?.activeState === 'deactivating') await stopServices(caller, [pcsdRuby], ports, signal);
 }
 
-function reportResults(caller: Operator, services: readonly StoppedService[]): Done {
+function reportResults(caller: Call, services: readonly StoppedService[]): Done {
   const failed = services.find(({ result }) => result === 'failed');
   if (failed) caller.error('stop-failed', failed);
   return { exitCode: failed ? exitStatus.failure : exitStatus.success, services };
@@ -217,7 +213,7 @@ function reportResults(caller: Operator, services: readonly StoppedService[]): D
  * Warns if the node would not start after a reboot, because a reboot often follows `muster down`. The stop continues,
  * because it may be urgent.
  */
-function warnOfNextBoot(caller: Operator, nextBoot: NextBoot, strict: boolean): void {
+function warnOfNextBoot(caller: Call, nextBoot: NextBoot, strict: boolean): void {
   if (strict && nextBoot.outcome === 'unknown') caller.console.err(renderNextBoot(nextBoot, caller.errStyle));
   if (nextBoot.outcome === 'disabled') caller.say(`after a reboot ${nextBoot.summary}; see: muster plan`);
   if (!isAlarming(nextBoot)) return;

@@ -9,21 +9,21 @@ import { formatDuration } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { wrapSteps } from '../report/text/steps.ts';
 import type { Objection } from '../services/stop-objections.ts';
-import type { Operator } from './operator.ts';
+import type { Call } from '../cli/call.ts';
 import { holdSuspend } from './suspend.ts';
 
 /**
  * Returns an AbortSignal for SIGINT and SIGTERM. SIGHUP is ignored, so that a lost terminal cannot end the stop between
  * pacemaker and corosync.
  */
-export function stopSignal({ system }: Operator): AbortSignal {
+export function stopSignal({ system }: Call): AbortSignal {
   const stop = new Stop();
   system.stopOnSignals(stop, () => undefined);
   return stop.signal;
 }
 
 /** Returns the exit status if a signal has ended the stop, and throws any other error. */
-export function endInterrupted(caller: Operator, error: unknown, command: string): number {
+export function endInterrupted(caller: Call, error: unknown, command: string): number {
   if (!(error instanceof Stopped)) throw error;
   caller.error('stop-interrupted', { command });
   return exitCodeOf('interrupted', error.cause);
@@ -34,7 +34,7 @@ export function endInterrupted(caller: Operator, error: unknown, command: string
  * lines.
  */
 export function printObjections(
-  caller: Operator,
+  caller: Call,
   first: string,
   objections: readonly Objection[],
   ...last: string[]
@@ -49,7 +49,7 @@ export function printObjections(
 
 /** Stops the units in reverse order, and prints each step. */
 export function stopServices(
-  caller: Operator,
+  caller: Call,
   units: readonly string[],
   ports: Ports,
   signal: AbortSignal,
@@ -58,7 +58,7 @@ export function stopServices(
   return stopInOrder(units, ports, step => printStep(caller, step), signal).finally(allowSuspend);
 }
 
-function printStep({ say }: Operator, step: StopStep): void {
+function printStep({ say }: Call, step: StopStep): void {
   switch (step.is) {
     case 'stopping': {
       const time = Number.isFinite(step.limit) ? `at most ${formatDuration(step.limit)}` : 'without a time limit';

@@ -3,13 +3,13 @@ import { pacemaker } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import type { EventSink, RunEvent } from '../engine/event.ts';
 import { labelled } from '../messages/catalogue.ts';
-import type { Operator } from './operator.ts';
+import type { Call } from '../cli/call.ts';
 
 /**
  * Ignores Ctrl-Z until the returned function is called. The first Ctrl-Z prints a notice, in which `end` says how long
  * this lasts. A suspended muster could leave corosync without pacemaker, and other nodes might fence this one.
  */
-export function holdSuspend({ system, console }: Operator, end: string): () => void {
+export function holdSuspend({ system, console }: Call, end: string): () => void {
   let hasExplained = false;
   return system.refuseSuspend(() => {
     if (!hasExplained) console.err(`muster: ${labelled('suspend-refused', { end })}\n`);
@@ -21,7 +21,7 @@ export function holdSuspend({ system, console }: Operator, end: string): () => v
  * Returns a listener for run events that disables Ctrl-Z while corosync may run without pacemaker, as after pacemaker
  * has failed. The first start needs no such protection, because systemd starts both in one transaction.
  */
-export function holdHalfWay(caller: Operator, { services }: Config): EventSink | undefined {
+export function holdHalfWay(caller: Call, { services }: Config): EventSink | undefined {
   if (!services.some(({ unit }) => unit === pacemaker)) return undefined;
 
   let allowSuspend: (() => void) | undefined;

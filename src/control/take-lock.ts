@@ -18,7 +18,8 @@ import { messageOf } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
 import { parseJson } from '../report/report.ts';
-import type { Lock, Operator } from './operator.ts';
+import type { Call } from '../cli/call.ts';
+import type { Lock } from '../cli/context.ts';
 
 const holderSchema = z.object({
   pid: z.number(),
@@ -37,7 +38,7 @@ type Verb = 'up' | 'down' | 'release';
  * Takes the lock that lets only one muster process change the node. If muster.service holds it but only waits for
  * prerequisites, this command takes over. muster.service resumes afterwards, except after `muster down`.
  */
-export async function takeLock(caller: Operator, verb: Verb): Promise<Held> {
+export async function takeLock(caller: Call, verb: Verb): Promise<Held> {
   const lock = await tryRunLock(caller, verb);
   if (lock.acquired) return lock;
 
@@ -55,7 +56,7 @@ export async function takeLock(caller: Operator, verb: Verb): Promise<Held> {
  * Takes the lock from a waiting muster.service by stopping that unit, and starts it again except for `muster down`.
  * Unlike a failure, a stop triggers no alert hooks.
  */
-async function takeOver(caller: Operator, ports: Ports, verb: Verb): Promise<Lock | undefined> {
+async function takeOver(caller: Call, ports: Ports, verb: Verb): Promise<Lock | undefined> {
   const [gate, ...daemons] = await ports.systemd.list([gateUnit, ...clusterDaemons]);
   // The boot queues start jobs for the cluster daemons, which wait behind muster-gate.service. Such a job does not mean
   // that muster has started a daemon, so this command may still take over.
@@ -83,7 +84,7 @@ const mostFailures = 12;
  * Takes the lock for `muster up`. muster.service waits for a typed `muster up` that holds it, because that one may fail
  * and nothing else would retry. It gives up if `muster down` holds the lock.
  */
-export async function takeLockToStart(caller: Operator, ports: Ports): Promise<Held> {
+export async function takeLockToStart(caller: Call, ports: Ports): Promise<Held> {
   if (!caller.atBoot) return takeLock(caller, 'up');
 
   let waited = false;
@@ -107,7 +108,7 @@ export async function takeLockToStart(caller: Operator, ports: Ports): Promise<H
   }
 }
 
-function tryRunLock(caller: Operator, verb: Verb): Promise<Lock> {
+function tryRunLock(caller: Call, verb: Verb): Promise<Lock> {
   const { pid, trigger } = caller.system.identity();
   const since = caller.host.clock.wallTime().toISOString();
   // units/muster-fallback finds the process only if this text begins with `{"pid":`, so that key must come first.
@@ -118,7 +119,7 @@ function tryRunLock(caller: Operator, verb: Verb): Promise<Lock> {
  * Tries once to take the lock. Throws UserError if locking itself fails, because a full disk or a missing `flock` is no
  * bug in muster.
  */
-export async function tryLock({ system }: Operator, path: string, holder: string): Promise<Lock> {
+export async function tryLock({ system }: Call, path: string, holder: string): Promise<Lock> {
   try {
     return await system.lock(path, holder);
   } catch (error) {

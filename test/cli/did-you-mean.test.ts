@@ -1,3 +1,4 @@
+import { Command, CommanderError } from 'commander';
 import { describe, expect, test } from 'vitest';
 import { explainUsage } from '../../src/cli/did-you-mean.ts';
 import { labelled } from '../../src/messages/catalogue.ts';
@@ -151,8 +152,9 @@ describe('wrong usage is told in words, with what was meant, and ends with 2', (
   });
 
   test('what commander says in words that are not known here keeps them', () => {
-    expect(explainUsage('error: nobody knows\n')).toEqual(['wrong-usage', { reason: 'nobody knows' }]);
-    expect(labelled(...explainUsage('error: nobody knows\n'))).toBe('wrong-usage: nobody knows; see: muster --help');
+    const error = new CommanderError(1, 'commander.error', 'error: nobody knows');
+    expect(explainUsage(error, new Command(), [])).toEqual(['wrong-usage', { reason: 'nobody knows' }]);
+    expect(labelled(...explainUsage(error, new Command(), []))).toBe('wrong-usage: nobody knows; see: muster --help');
   });
 
   test('no verb at all: the help, on stderr', async () => {

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { System } from '../../src/cli/context.ts';
 import { lastStopBy } from '../../src/control/attempts.ts';
-import type { Operator } from '../../src/control/operator.ts';
+import type { Call } from '../../src/cli/call.ts';
 import type { StateDocument } from '../../src/report/state-file.ts';
 import { bootId, node, type NodeOptions } from '../cli/support/node.ts';
 
@@ -75,6 +75,6 @@ test.each([
     };
     const host = { clock: { now: () => 20_000 }, files: { read: () => Promise.resolve(note) } };
     const caller = { host, system: { identity: () => ({ version: '1.0' }) } };
-    expect(await lastStopBy(state as unknown as StateDocument, caller as unknown as Operator)).toBe(time);
+    expect(await lastStopBy(state as unknown as StateDocument, caller as unknown as Call)).toBe(time);
   },
 );

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Call } from '../../../src/cli/context.ts';
+import { Call } from '../../../src/cli/call.ts';
 import { node } from '../support/node.ts';
 import { silentConsole } from '../support/parser.ts';
 

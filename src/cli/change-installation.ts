@@ -1,0 +1,115 @@
+/** What the verbs that change the installation share: the lock, the output and the errors. */
+import { tryLock } from '../control/take-lock.ts';
+import { UserError } from '../messages/catalogue.ts';
+import type { Finding } from '../messages/findings.ts';
+import type { Ports } from '../ports.ts';
+import { isAlarming, type NextBoot } from '../outlook/next-boot.ts';
+import { Page } from '../report/text/layout.ts';
+import { renderNextBoot, warningAfterInstall } from '../report/text/next-boot.ts';
+import { addFindings } from '../report/text/report.ts';
+import { manPages } from '../setup/embedded.ts';
+import { configPath } from '../setup/layout.ts';
+import type { InstallContext } from '../setup/steps.ts';
+import { ChangeLog } from './change-log.ts';
+import type { System } from './context.ts';
+import { misplaced, createNeedsRootError } from './usage-errors.ts';
+import type { Call } from './call.ts';
+
+interface Changed {
+  readonly exitCode: number;
+  readonly nextBoot?: NextBoot | undefined;
+  readonly findings?: readonly Finding[];
+  /** True if the cluster is disabled, so that any start at boot is not muster's. */
+  readonly isDisabled?: boolean;
+}
+
+type Work = (installing: InstallContext, ports: Ports) => Promise<Changed>;
+
+/**
+ * Runs the `work` of `muster install` or `muster uninstall`. It first checks for root and takes the lock that keeps two
+ * of these commands from running at once.
+ */
+export async function changeInstallation(
+  call: Call<{ dryRun?: true }>,
+  verb: 'install' | 'uninstall',
+  work: Work,
+): Promise<number> {
+  const { dryRun = false } = call.options;
+  const command = `muster ${verb}`;
+  if (!call.usesBootFile)
+    throw misplaced('--user and --config', `${command} is about the boot of this machine, which reads ${configPath}`);
+  if (!dryRun && call.system.userId !== 0)
+    throw createNeedsRootError(`${command} changes what systemd starts at boot`, `${command} --dry-run`);
+
+  const lock = dryRun ? undefined : await takeInstallLock(call);
+  const log = new ChangeLog(call.console, call.options, dryRun);
+  let changed: Changed | undefined;
+
+  try {
+    changed = await call
+      .withPorts(ports => work(installContext(call.system, ports, log.say, dryRun), ports))
+      .catch(throwInWords);
+    return changed.exitCode;
+  } finally {
+    lock?.release();
+    // Print the summary of changes even after a failure, because the listed steps have been done.
+    log.end();
+    if (changed && dryRun) call.console.err('dry run: nothing was changed\n');
+    if (changed) printNextBoot(call, changed);
+    printFindings(call, changed?.findings);
+    call.print({
+      schema: `muster.${verb}/1`,
+      dryRun,
+      steps: log.lines,
+      nextBoot: changed?.nextBoot,
+      findings: changed?.findings,
+    });
+  }
+}
+
+export function printFindings(call: Call, findings: readonly Finding[] = []): void {
+  const shown = findings.filter(({ severity }) => !call.options.quiet || severity !== 'note');
+  if (shown.length === 0) return;
+  const page = new Page(call.errStyle);
+  addFindings(page, shown);
+  call.console.err(`\n${String(page)}`);
+}
+
+function printNextBoot(call: Call, { nextBoot, isDisabled }: Changed): void {
+  if (!nextBoot || (call.options.quiet && !isAlarming(nextBoot))) return;
+  if (!isDisabled && ['starts', 'unknown'].includes(nextBoot.outcome))
+    call.say('from the next boot on, muster starts the cluster; after that boot, see: muster report');
+  call.console.err(renderNextBoot(nextBoot, call.errStyle));
+  call.console.err(warningAfterInstall(nextBoot));
+}
+
+/**
+ * Rethrows a system error, such as a failed write, as the message `install-failed`. A bug in muster keeps its stack
+ * trace.
+ */
+export function throwInWords(error: unknown): never {
+  const isBug = error instanceof TypeError || error instanceof RangeError || error instanceof ReferenceError;
+  if (!(error instanceof Error) || error instanceof UserError || isBug) throw error;
+  throw new UserError('install-failed', { reason: error.message });
+}
+
+export function installContext(
+  system: System,
+  ports: Ports,
+  say: InstallContext['say'],
+  dryRun = false,
+): InstallContext {
+  const fill = (page: string) => page.replace('@version@', system.identity().version.replaceAll('-', '\\-'));
+  const pages = () => Promise.resolve({ command: fill(manPages.command), file: fill(manPages.file) });
+  return { ...ports, program: system.program(), manPages: pages, dryRun, say };
+}
+
+/**
+ * Takes a lock, because two simultaneous runs of `muster install` or `uninstall` could overwrite each other's record of
+ * changes.
+ */
+export async function takeInstallLock(call: Call): Promise<{ release(): void }> {
+  const lock = await tryLock(call, `${call.system.folders('system').runtime}/install.lock`, '');
+  if (!lock.acquired) throw new UserError('install-in-progress');
+  return lock;
+}

@@ -1,0 +1,68 @@
+import type { Config } from '../config/config.ts';
+import { printDiagnostics } from '../config/print-diagnostic.ts';
+import { readConfig } from '../config/read-config.ts';
+import { UserError } from '../messages/catalogue.ts';
+import { exitStatus } from '../messages/exit-status.ts';
+import type { Finding } from '../messages/findings.ts';
+import type { Ports } from '../ports.ts';
+import { example } from '../setup/embedded.ts';
+import { gather } from '../setup/init/evidence.ts';
+import { propose } from '../setup/init/propose.ts';
+import { configPath, isStarterFile, layoutOf } from '../setup/layout.ts';
+import { look } from '../checks/node-facts.ts';
+import { checkOtherStarters } from '../checks/starters/findings.ts';
+import { SystemdError } from '../systemd/systemd.ts';
+import { createNeedsRootError } from './usage-errors.ts';
+import type { Call } from './call.ts';
+import type { VerbOptions } from './verbs.ts';
+import { printFindings, throwInWords } from './change-installation.ts';
+
+/**
+ * Writes a first muster.yaml from this node's configuration. It starts nothing, and replaces an edited file only with
+ * `--force`.
+ */
+export async function init(call: Call<VerbOptions<'init'>>): Promise<number> {
+  const { stdout, force, format, requireStorage = false } = call.options;
+  const file = call.givenFile ?? configPath;
+  if (!stdout && !call.givenFile && call.system.userId !== 0)
+    throw createNeedsRootError(`muster init writes ${file}`, 'muster init --stdout');
+  if (!stdout && !force && (await isEdited(call.host.files, file))) throw new UserError('file-exists', { file });
+
+  return call.interruptible(signal =>
+    call.withPortsToLook(async ports => {
+      const layout = await layoutOf(ports.files, call.system.program());
+      const { text, taken, choice } = propose(await gather(ports, signal), layout.schema, { requireStorage });
+      const sources = [{ file, text }];
+      const { config, diagnostics } = readConfig(sources);
+      if (diagnostics) throw new UserError('init-invalid', { problems: printDiagnostics(diagnostics, sources) });
+
+      const findings = await checkStartersForInit(config, ports, signal);
+      taken.forEach(call.say);
+      signal.throwIfAborted();
+      call.print({ schema: 'muster.init/1', file, taken, text, findings });
+      if (!stdout) {
+        await ports.files.write(file, text, 0o644).catch(throwInWords);
+        call.say(`wrote ${file}; add what only you know; then: muster plan`);
+      } else if (format === 'text') call.console.out(text);
+      choice.forEach(call.say);
+      printFindings(call, findings);
+      return exitStatus.success;
+    }),
+  );
+}
+
+/** `muster init` also works if systemd does not answer, and has said so already. */
+async function checkStartersForInit(config: Config, ports: Ports, signal: AbortSignal): Promise<Finding[]> {
+  try {
+    return await checkOtherStarters(look(config, ports, { signal }), { ...ports, signal });
+  } catch (error) {
+    if (error instanceof SystemdError) return [];
+    throw error;
+  }
+}
+
+/** True if muster.yaml exists and differs from the default file that the package or `muster install` puts there. */
+async function isEdited(files: Ports['files'], file: string): Promise<boolean> {
+  if ((await files.entry(file)) === undefined) return false;
+  return file !== configPath || !isStarterFile((await files.read(file)) ?? '', example);
+}

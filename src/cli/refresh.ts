@@ -1,0 +1,34 @@
+/** Keeps the generated drop-ins in step with muster.yaml. */
+import { readLastValid } from '../config/last-valid.ts';
+import { diskLimit } from '../control/load.ts';
+import { timedOut } from '../lib/async.ts';
+import { formatDuration } from '../lib/duration.ts';
+import { messageOf } from '../lib/text.ts';
+import type { Ports } from '../ports.ts';
+import { hasDropIns, refreshDropIns } from '../setup/drop-ins.ts';
+import { load } from '../status/node-files.ts';
+import { inPastTense } from './change-log.ts';
+import type { Call } from './call.ts';
+import { installContext } from './change-installation.ts';
+
+/**
+ * Regenerates muster's systemd drop-ins from muster.yaml, or from its last valid copy if it is invalid. Throws
+ * InstallError.
+ */
+export async function refreshInstalledDropIns(call: Call, ports: Ports): Promise<void> {
+  if (!call.usesBootFile || !(await hasDropIns(ports.files))) return;
+  const config = (await load(call)).config ?? (await readLastValid(ports.files));
+  if (config) await refreshDropIns(config, installContext(call.system, ports, inPastTense(call.say)));
+}
+
+/**
+ * Regenerates muster's systemd drop-ins, because muster.yaml may have changed while the run waited. A failure only
+ * prints a notice.
+ */
+export async function refreshAfterRun(call: Call, ports: Ports): Promise<void> {
+  const refreshing = refreshInstalledDropIns(call, ports).then(() => undefined, messageOf);
+  const failure = await call.within(diskLimit, refreshing);
+  if (failure === undefined) return;
+  const reason = failure === timedOut ? `that did not end within ${formatDuration(diskLimit)}` : failure;
+  call.notice('drop-ins-unwritten', { reason });
+}

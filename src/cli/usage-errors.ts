@@ -1,0 +1,32 @@
+/** The errors for a command line that parses, but that its verb cannot accept. */
+import { nearest } from '../lib/nearest.ts';
+import { printable } from '../lib/terminal-text.ts';
+import { UserError } from '../messages/catalogue.ts';
+
+/** Makes the error for options that do not fit the rest of the command. `what` gives the reason. */
+export function misplaced(options: string, what: string): UserError {
+  return new UserError('option-misplaced', { what, options });
+}
+
+/** Makes the error for a wrong value of an option. `what` says which values the option takes. */
+export function wrongValue(option: string, what: string, given: string): UserError {
+  return new UserError('option-value', { option, what, given });
+}
+
+export function withGuess(word: string, guess: string | undefined, otherwise = 'see: muster --help'): string {
+  return `${printable(word)} (${guess === undefined ? otherwise : `did you mean ${guess}?`})`;
+}
+
+/**
+ * Makes one error for mistyped names. It suggests the closest known name for each, or shows the hint `otherwise` if
+ * none is close.
+ */
+export function unknownNames(what: string, names: readonly string[], known: string[], otherwise: string): UserError {
+  const described = [...new Set(names)].map(name => withGuess(name, nearest(name, known), otherwise));
+  return new UserError('unknown-name', { what, names: described.join(', ') });
+}
+
+/** `action` says why the command needs root, and `readOnlyCommand` is one that does not. */
+export function createNeedsRootError(action: string, readOnlyCommand: string): UserError {
+  return new UserError('needs-root', { what: action, look: readOnlyCommand });
+}
