@@ -52,7 +52,7 @@ export async function runProcess(): Promise<void> {
     const trace = error instanceof Error ? error.stack : String(error);
     process.stderr.write(`muster: ${labelled('bug', { trace: trace ?? '' })}\n`);
     // After an unexpected exception at boot, exit with `restartStatus`, which makes systemd restart muster. The next
-    // attempt may not hit the bug.
+    // invocation may not hit the bug.
     return context.system.identity().trigger === 'boot' ? restartStatus : 1;
   });
 

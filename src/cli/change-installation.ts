@@ -41,7 +41,7 @@ export async function changeInstallation(
   if (!dryRun && call.system.userId !== 0)
     throw createNeedsRootError(`${command} changes what systemd starts at boot`, `${command} --dry-run`);
 
-  const lock = dryRun ? undefined : await takeInstallLock(call);
+  const lock = dryRun ? undefined : await takeInstallLock(call.system);
   const log = new ChangeLog(call.console, call.options, dryRun);
   let changed: Changed | undefined;
 
@@ -108,8 +108,8 @@ export function installContext(
  * Takes a lock, because two simultaneous runs of `muster install` or `uninstall` could overwrite each other's record of
  * changes.
  */
-export async function takeInstallLock(call: Call): Promise<{ release(): void }> {
-  const lock = await tryLock(call, `${call.system.folders('system').runtime}/install.lock`, '');
+export async function takeInstallLock(system: System): Promise<{ release(): void }> {
+  const lock = await tryLock(system, `${system.folders('system').runtime}/install.lock`, '');
   if (!lock.acquired) throw new UserError('install-in-progress');
   return lock;
 }

@@ -15,18 +15,19 @@ export async function down(call: Call<VerbOptions<'down'>>): Promise<number> {
     throw createNeedsRootError('muster down stops system services', 'muster down --dry-run');
 
   const request = { services: await servicesToStop(call), dryRun, force, strict, mayStop };
-  const refusal =
-    strict && !force && (await call.withPorts(ports => refuseInBoot(call, ports, new AbortController().signal)));
-  if (refusal) {
-    call.print(downDocument(refusal, dryRun));
-    return refusal.exitCode;
+  if (strict && !force) {
+    const refusal = await call.withPorts(ports => refuseInBoot(call, ports, new AbortController().signal));
+    if (refusal) {
+      call.print(downDocument(refusal, dryRun));
+      return refusal.exitCode;
+    }
   }
   const lock = dryRun ? undefined : await takeLock(call, 'down');
 
   try {
     const result = await call.withPorts(async ports => {
       await call.expectSystemd(ports);
-      return stopNode(call, request, ports, stopSignal(call));
+      return stopNode(call, request, ports, stopSignal(call.system));
     });
     call.print(downDocument(result, dryRun));
     return result.exitCode;

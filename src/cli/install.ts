@@ -55,7 +55,7 @@ export function install(call: Call<VerbOptions<'install'>>): Promise<number> {
  * be upgraded in a chroot.
  */
 async function migrateOffline(call: Call): Promise<number> {
-  const lock = await takeInstallLock(call);
+  const lock = await takeInstallLock(call.system);
 
   try {
     await migrate(await configToInstall(call), {

@@ -17,7 +17,7 @@ export interface ProgressOutput {
 
 /**
  * Shows the progress of a run on stderr. A terminal gets a display that is redrawn in place; the journal, a pipe or a
- * file gets lines. `earlier` is the report of the attempt before, whose facts the journal has already.
+ * file gets lines. `earlier` is the report of the previous run, whose facts the journal has already.
  */
 export function startProgress(call: Call, earlier?: Report): ProgressOutput {
   const progress = startDisplay(call, earlier);

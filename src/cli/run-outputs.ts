@@ -25,16 +25,21 @@ export class RunOutputs {
    * systemd's timeouts for the cluster's units. muster computes from them how long the run can last, and so how long to
    * extend the start timeout of muster.service.
    */
-  #limits = noneKnown;
+  #unitTimeouts = noneKnown;
   readonly hasStatusLine: boolean;
   readonly sinks: readonly EventSink[];
   readonly #outputs: readonly { readonly sink: EventSink; close(): Promise<void> }[];
 
-  constructor(call: Call<{ dryRun?: boolean }>, config: Config, ports: Ports, progress: ProgressOutput) {
+  constructor(
+    call: Pick<Call<{ dryRun?: true }>, 'system' | 'options' | 'notice' | 'runtime' | 'atBoot'>,
+    config: Config,
+    ports: Ports,
+    progress: ProgressOutput,
+  ) {
     const { system, options, notice } = call;
     // Computes how long the run can last at most. The deadline is a parameter, because a reload of muster.yaml can
     // change it during the run.
-    const longest = (deadline: Milliseconds) => planRun({ ...config, deadline }, this.#limits).longest.total;
+    const longest = (deadline: Milliseconds) => planRun({ ...config, deadline }, this.#unitTimeouts).longest.total;
     // The notifier updates the status line of `systemctl status`, and tells systemd that muster is alive.
     const notifier = system.notify && createStatusNotifier({ notify: system.notify, clock: ports.clock, longest });
 
@@ -50,8 +55,8 @@ export class RunOutputs {
     this.sinks = [fold, ...this.#outputs.map(({ sink }) => sink)];
   }
 
-  async readLimits(node: NodeFacts): Promise<void> {
-    this.#limits = await unitTimeouts(node).catch(logErrorAndUse(noneKnown));
+  async loadUnitTimeouts(node: NodeFacts): Promise<void> {
+    this.#unitTimeouts = await unitTimeouts(node).catch(logErrorAndUse(noneKnown));
   }
 
   close(): Promise<unknown> {

@@ -8,6 +8,7 @@ import type { Call } from '../cli/call.ts';
  * refusal would leave it down.
  */
 export async function refuseWithAbandonedLockspace(caller: Call): Promise<void> {
-  const found = caller.atBoot || caller.bus === 'user' ? undefined : await abandonedLockspace(caller.host.files);
+  if (caller.atBoot || caller.bus === 'user') return;
+  const found = await abandonedLockspace(caller.host.files);
   if (found) throw new UserError('needs-reboot', { message: found.message, remedy: found.remedy });
 }

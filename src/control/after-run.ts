@@ -11,20 +11,60 @@ import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import { formatDuration } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { addRun } from '../report/history.ts';
-import type { Report } from '../report/report.ts';
+import { renderJson, type Report } from '../report/report.ts';
 import { logSteps } from '../report/text/steps.ts';
 import { diskLimit, type FileToRun } from './load.ts';
 import type { Call } from '../cli/call.ts';
 import { endBootRun } from './take-lock.ts';
+import { removeLoginMessage } from '../gate/pointers.ts';
+import { noteGoodStart } from '../checks/boot/good-start.ts';
+import { endsWell } from '../engine/ending.ts';
+import { continuesBoot } from '../report/boot-so-far.ts';
+import { renderText } from '../report/text/report.ts';
+import { toReport } from '../report/to-report.ts';
+import { wholeBoot } from '../report/whole-boot.ts';
+import { refreshAfterRun } from '../cli/refresh.ts';
+import type { FinishedRun } from '../cli/wait-start-verify.ts';
 
 /** The outcomes of `muster up` after which an administrator has to act. */
 const needsSomebody: ReadonlySet<Outcome> = new Set<Outcome>(['failed', 'held', 'broken']);
+
+/** Makes the report of a run, and leaves on the node what administrators and later runs need to know of it. */
+export async function recordRun(
+  caller: Call<{ dryRun?: true }>,
+  { result, outputs, reloader }: FinishedRun,
+  file: FileToRun,
+  ports: Ports,
+): Promise<Report> {
+  const { dryRun } = caller.options;
+  const hasSucceeded = endsWell(result);
+  if (hasSucceeded && !dryRun && caller.bus === 'system') await removeLoginMessage(ports);
+
+  const report = toReport(outputs.state);
+  if (report === undefined) throw new Error('the run told nothing of itself');
+  await alertConsole(caller, result);
+  if (dryRun) return report;
+
+  const validSources = reloader.reloadedSources ?? file.toKeep;
+  await keepRecords(caller, report, caller.usesBootFile ? validSources : undefined);
+  if (result.outcome !== 'interrupted' && !result.lostSystemd) await refreshAfterRun(caller, ports);
+  if (hasSucceeded && caller.usesBootFile) await caller.within(diskLimit, noteGoodStart(file.config, ports, report));
+  if (!caller.atBoot) await leaveToAdministrator(result.outcome, report, ports);
+  return report;
+}
+
+/** The journal gets no text report, because the run has already logged the same facts line by line. */
+export function printRunReport(caller: Call, report: Report, result: RunResult): void {
+  const shown = endsWell(result) && continuesBoot(report) ? wholeBoot(report) : report;
+  if (caller.console.errIsJournal) caller.print(report, { json: renderJson });
+  else caller.print(report, { json: renderJson, text: (_, style) => renderText(shown, style) });
+}
 
 /**
  * Writes a bad outcome of a boot on the console, because an administrator there cannot see the journal. A quoted log
  * line stays in the text, because users of this node cannot read the console as they can a report.
  */
-export async function alertConsole({ atBoot, system }: Call, { outcome, reason, advice }: RunResult): Promise<void> {
+async function alertConsole({ atBoot, system }: Call, { outcome, reason, advice }: RunResult): Promise<void> {
   if (!atBoot || !needsSomebody.has(outcome)) return;
   for (const line of [`muster: ${outcome}: ${reason}`, ...logSteps(advice)]) await system.tellConsole(line);
 }
@@ -33,10 +73,13 @@ export async function alertConsole({ atBoot, system }: Call, { outcome, reason, 
  * Saves the run's report, and a copy of muster.yaml that later boots use if the original is invalid. A failure to save
  * that copy is not printed, so that a full disk gives only one message.
  */
-export async function keepRecords(caller: Call, report: Report, toKeep: FileToRun['toKeep']): Promise<void> {
+async function keepRecords(caller: Call, report: Report, toKeep: FileToRun['toKeep']): Promise<void> {
   const adding = caller.within(diskLimit, addRun(caller.history, report));
-  const keeping = toKeep && caller.system.userId === 0 && keepValid(toKeep, caller.host.files).catch(logError);
-  const [added] = await Promise.all([adding, keeping && caller.within(diskLimit, keeping)]);
+  const savesFile = toKeep !== undefined && caller.system.userId === 0;
+  const savingFile = savesFile
+    ? caller.within(diskLimit, keepValid(toKeep, caller.host.files).catch(logError))
+    : undefined;
+  const [added] = await Promise.all([adding, savingFile]);
   if (added === timedOut)
     caller.notice('report-not-kept', { reason: `its disk did not answer within ${formatDuration(diskLimit)}` });
 }
@@ -45,13 +88,8 @@ export async function keepRecords(caller: Call, report: Report, toKeep: FileToRu
  * Stops the retries of muster.service if an administrator's own `muster up` has tried to start the cluster and failed.
  * Further retries would interfere with that administrator's work.
  */
-export async function leaveToAdministrator(
-  caller: Call,
-  outcome: Outcome,
-  report: Report,
-  ports: Ports,
-): Promise<void> {
-  if (caller.atBoot || !needsSomebody.has(outcome)) return;
+async function leaveToAdministrator(outcome: Outcome, report: Report, ports: Ports): Promise<void> {
+  if (!needsSomebody.has(outcome)) return;
   const hasStarted = report.services.some(
     service => clusterDaemons.includes(service.unit) && service.attempts.length > 0,
   );

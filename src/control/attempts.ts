@@ -1,10 +1,10 @@
 /**
- * Reads from the previous run's state file how many attempts there were, what the boot has waited for, and when corosync
+ * Reads from the previous run's state file how often muster has run, what the boot has waited for, and when corosync
  * last stopped.
  */
 import { clusterDaemons, lastOfTheCluster } from '../cluster/units.ts';
 import { restartStatus } from '../engine/ending.ts';
-import type { Attempt, BootSoFar } from '../engine/event.ts';
+import type { Attempt, BootSoFar, Identity } from '../engine/event.ts';
 import { stoppingAttemptNote } from '../gate/units.ts';
 import { timedOut } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
@@ -15,15 +15,39 @@ import { bootOf } from '../report/boot-so-far.ts';
 import type { StateDocument } from '../report/state-file.ts';
 import { startedWithoutMuster } from '../report/wait-ending.ts';
 import type { Call } from '../cli/call.ts';
+import { readState } from '../status/live-run.ts';
+
+interface PreviousRunFacts {
+  /** The identity of the new run, with what this boot has done before it. */
+  readonly identity: Identity;
+  readonly lastOwnStop: Milliseconds;
+  /** The report of the previous run, if systemd has restarted muster.service after it. */
+  readonly restartedAfter: StateDocument['report'] | undefined;
+}
+
+export async function readPreviousRun(caller: Call, ports: Ports, dryRun: boolean): Promise<PreviousRunFacts> {
+  const ignoreNotice = () => undefined;
+  const state = dryRun ? undefined : await readState(caller, ignoreNotice);
+  const stateAtBoot = caller.atBoot ? state : undefined;
+  const invocation = attemptAfter(stateAtBoot, caller);
+  const earlier = await bootBefore(state, caller, ports);
+  const lastOwnStop = await lastStopBy(stateAtBoot, caller);
+  const identity = {
+    ...caller.system.identity(),
+    ...(invocation && { attempt: invocation }),
+    ...(earlier && { earlier }),
+  };
+  return { identity, lastOwnStop, restartedAfter: invocation && state?.report };
+}
 
 /**
- * Returns the number of this attempt of muster.service and the time spent so far, or undefined for the first attempt.
+ * Returns the number of this invocation of muster.service and the time spent so far, or undefined for the first one.
  * Both come from the previous run's state file in /run, so a hanging disk cannot delay the start.
  */
-export function attemptAfter(state: StateDocument | undefined, caller: Call): Attempt | undefined {
+function attemptAfter(state: StateDocument | undefined, caller: Call): Attempt | undefined {
   if (state?.report.trigger !== 'boot' || state.report.bootId !== caller.system.identity().bootId) return undefined;
   const { outcome, exitCode, attempt, durationMs, prerequisites } = state.report;
-  // The previous run counts as an attempt only if it crashed or exited with `restartStatus`, because systemd restarts
+  // The previous run counts only if it crashed or exited with `restartStatus`, because systemd restarts
   // muster.service only then.
   if (exitCode !== restartStatus && outcome !== null) return undefined;
 
@@ -39,7 +63,7 @@ export function attemptAfter(state: StateDocument | undefined, caller: Call): At
 const askingLimit: Milliseconds = 1000;
 
 /** Returns what this boot has done before the run that begins now, or undefined if muster.service has not run in it. */
-export async function bootBefore(
+async function bootBefore(
   state: StateDocument | undefined,
   caller: Call,
   ports: Ports,
@@ -52,7 +76,8 @@ export async function bootBefore(
 
   // The cluster may have run for weeks since a boot that failed, and a start after that is no part of the boot.
   const unit = lastOfTheCluster(report.services.map(({ unit }) => unit));
-  const facts = unit && (await caller.within(askingLimit, ports.systemd.unit(unit).catch(logError)));
+  if (!unit) return boot;
+  const facts = await caller.within(askingLimit, ports.systemd.unit(unit).catch(logError));
   if (!facts || facts === timedOut) return boot;
   if (facts.activeEnterAt > writtenAtMs)
     return { ...(until(facts.activeEnterAt) ?? boot), isOver: true, endedBy: startedWithoutMuster };

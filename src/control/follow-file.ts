@@ -17,31 +17,33 @@ import type { Call } from '../cli/call.ts';
 const settleTime: Milliseconds = 5000;
 const pollInterval: Milliseconds = 1000;
 
+type ReloadContext = Pick<Call, 'givenFile' | 'system' | 'host' | 'complain'>;
+
 export class FileFollower {
   /**
-   * The texts of muster.yaml and its drop-ins at the last successful reload. It is undefined before the first reload.
+   * The texts of muster.yaml and its fragments at the last successful reload. It is undefined before the first reload.
    */
-  taken: readonly SourceText[] | undefined;
-  readonly #caller: Call;
+  reloadedSources: readonly SourceText[] | undefined;
+  readonly #caller: ReloadContext;
   #seen: string;
 
   /**
-   * `read` holds the texts of muster.yaml and its drop-ins at the start of the run, against which changes are detected.
+   * `read` holds the texts of muster.yaml and its fragments at the start of the run, against which changes are detected.
    */
-  constructor(caller: Call, read: readonly SourceText[]) {
+  constructor(caller: ReloadContext, read: readonly SourceText[]) {
     this.#caller = caller;
     this.#seen = contentOf(read);
   }
 
   /** Returns the handler for SIGHUP, which reloads muster.yaml at once. */
-  rereader(orders: Orders): () => void {
+  createHangupHandler(orders: Orders): () => void {
     return oneAtATime(async () => this.#give(await load(this.#caller), orders, false));
   }
 
   /**
-   * Watches muster.yaml and its drop-ins, and passes each change to the current run, until the signal `over` aborts.
+   * Watches muster.yaml and its fragments, and passes each change to the current run, until the signal `over` aborts.
    */
-  follow(orders: Orders, over: AbortSignal): void {
+  watch(orders: Orders, over: AbortSignal): void {
     const { givenFile, host } = this.#caller;
     const changed = oneAtATime(async () => {
       const loaded = await this.#whenSettled(over).catch(ignoreAbort(over));
@@ -76,7 +78,7 @@ export class FileFollower {
   #give({ config, diagnostics, sources }: LoadResult, orders: Orders, mayRestart: boolean): void {
     this.#seen = contentOf(sources);
     if (config) {
-      this.taken = sources;
+      this.reloadedSources = sources;
       orders.give({ is: 'reload', config, mayRestart });
       return;
     }

@@ -33,7 +33,7 @@ function refuse(caller: Call, { diagnostics = [], sources }: LoadResult): never 
 
 export interface FileToRun {
   readonly config: Config;
-  /** The texts of muster.yaml and its drop-ins as they were read, even if they are invalid. */
+  /** The texts of muster.yaml and its fragments as they were read, even if they are invalid. */
   readonly sources: readonly SourceText[];
   /**
    * The texts to save as the last valid muster.yaml, which a boot falls back on. It is missing if the file is invalid,

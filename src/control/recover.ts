@@ -11,7 +11,12 @@ import { refuseWithAbandonedLockspace } from './abandoned-lockspace.ts';
 import type { Call } from '../cli/call.ts';
 import { endInterrupted, printObjections, stopServices, stopSignal } from './stop-services.ts';
 
-export interface RecoverRequest {
+type RecoverContext = Pick<
+  Call,
+  'system' | 'host' | 'console' | 'bus' | 'atBoot' | 'errStyle' | 'say' | 'error' | 'complain' | 'withPorts'
+>;
+
+interface RecoverRequest {
   readonly config: Config;
   readonly dryRun: boolean;
   /** True if the user has agreed in advance, so that muster does not ask. */
@@ -29,7 +34,7 @@ export interface Recovered {
 
 /** The options, machine access and abort signal that all steps of `muster up --recover` share. */
 interface Repair extends RecoverRequest {
-  readonly caller: Call;
+  readonly caller: RecoverContext;
   readonly ports: Ports;
   readonly signal: AbortSignal;
 }
@@ -38,8 +43,8 @@ interface Repair extends RecoverRequest {
  * Resumes or stops services that are active but do not work, after the user has confirmed. The following run starts
  * them again. Throws UserError if that would be unsafe or fails.
  */
-export function recover(caller: Call, request: RecoverRequest): Promise<Recovered> {
-  const signal = stopSignal(caller);
+export function recover(caller: RecoverContext, request: RecoverRequest): Promise<Recovered> {
+  const signal = stopSignal(caller.system);
   const repairing = caller.withPorts(ports => proposeAndRepair({ ...request, caller, ports, signal }));
   return repairing.catch((error: unknown) => ({ exitCode: endInterrupted(caller, error, 'muster up') }));
 }

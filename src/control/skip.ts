@@ -16,7 +16,7 @@ import type { Call } from '../cli/call.ts';
  * The file through which `muster skip` sends requests to the running `muster up`. So muster needs no socket, and only
  * the folder's owner can send a request.
  */
-export const skipPath = ({ runtime }: Call): string => `${runtime}/${skipFileName}`;
+export const skipPath = (runtimeFolder: string): string => `${runtimeFolder}/${skipFileName}`;
 
 /**
  * How long `muster skip` waits for the run to confirm the skip in its state file, which is written at most four times a
@@ -104,7 +104,7 @@ export async function requestSkips(
 
 /** Adds the request to the file, and keeps the requests of others for the same run. */
 async function writeRequest(caller: Call, asked: readonly string[], key: RunKey): Promise<void> {
-  const file = skipPath(caller);
+  const file = skipPath(caller.runtime);
   try {
     const others = parseSkips(await caller.host.files.read(file), key).filter(({ name }) => !asked.includes(name));
     const own = asked.map(name => ({ name, by: whoAsks(caller) }));
@@ -120,11 +120,11 @@ async function writeRequest(caller: Call, asked: readonly string[], key: RunKey)
  */
 export function followSkips(caller: Call, orders: Orders, key: RunKey, over: AbortSignal): void {
   const passOn = oneAtATime(async () => {
-    const text = await caller.host.files.read(skipPath(caller)).catch(logError);
+    const text = await caller.host.files.read(skipPath(caller.runtime)).catch(logError);
     if (over.aborted) return;
     for (const { name, by } of parseSkips(text, key)) orders.give({ is: 'skip', name, by });
   });
-  caller.host.files.watch(skipPath(caller), passOn, over, { mounts: false });
+  caller.host.files.watch(skipPath(caller.runtime), passOn, over, { mounts: false });
 }
 
 /** Names the user who runs this command, for the report. Behind sudo, that is the user who called sudo. */

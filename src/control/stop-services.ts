@@ -16,9 +16,10 @@ import { holdSuspend } from './suspend.ts';
  * Returns an AbortSignal for SIGINT and SIGTERM. SIGHUP is ignored, so that a lost terminal cannot end the stop between
  * pacemaker and corosync.
  */
-export function stopSignal({ system }: Call): AbortSignal {
+export function stopSignal(system: Call['system']): AbortSignal {
   const stop = new Stop();
-  system.stopOnSignals(stop, () => undefined);
+  const ignoreHangup = () => undefined;
+  system.stopOnSignals(stop, ignoreHangup);
   return stop.signal;
 }
 
@@ -55,10 +56,10 @@ export function stopServices(
   signal: AbortSignal,
 ): Promise<readonly StoppedService[]> {
   const allowSuspend = holdSuspend(caller, 'the stop has ended');
-  return stopInOrder(units, ports, step => printStep(caller, step), signal).finally(allowSuspend);
+  return stopInOrder(units, ports, step => printStep(caller.say, step), signal).finally(allowSuspend);
 }
 
-function printStep({ say }: Call, step: StopStep): void {
+function printStep(say: (line: string) => void, step: StopStep): void {
   switch (step.is) {
     case 'stopping': {
       const time = Number.isFinite(step.limit) ? `at most ${formatDuration(step.limit)}` : 'without a time limit';

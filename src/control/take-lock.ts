@@ -19,7 +19,7 @@ import { UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
 import { parseJson } from '../report/report.ts';
 import type { Call } from '../cli/call.ts';
-import type { Lock } from '../cli/context.ts';
+import type { Lock, System } from '../cli/context.ts';
 
 const holderSchema = z.object({
   pid: z.number(),
@@ -61,7 +61,9 @@ async function takeOver(caller: Call, ports: Ports, verb: Verb): Promise<Lock | 
   // The boot queues start jobs for the cluster daemons, which wait behind muster-gate.service. Such a job does not mean
   // that muster has started a daemon, so this command may still take over.
   const hasStartedNothing = daemons.every(gate?.job ? isInactive : isDown);
-  if (!hasStartedNothing || !(await endBootRun(ports))) return undefined;
+  if (!hasStartedNothing) return undefined;
+  const hasStopped = await endBootRun(ports);
+  if (!hasStopped) return undefined;
 
   try {
     return await tryRunLock(caller, verb);
@@ -73,7 +75,7 @@ async function takeOver(caller: Call, ports: Ports, verb: Verb): Promise<Lock | 
 }
 
 /**
- * How long muster.service waits before it tries again to take muster's lock. The pause is long, because each attempt
+ * How long muster.service waits before it tries again to take muster's lock. The pause is long, because each try
  * starts a `flock` process.
  */
 const pause: Milliseconds = 5000;
@@ -112,14 +114,14 @@ function tryRunLock(caller: Call, verb: Verb): Promise<Lock> {
   const { pid, trigger } = caller.system.identity();
   const since = caller.host.clock.wallTime().toISOString();
   // units/muster-fallback finds the process only if this text begins with `{"pid":`, so that key must come first.
-  return tryLock(caller, `${caller.runtime}/lock`, JSON.stringify({ pid, verb, trigger, since }));
+  return tryLock(caller.system, `${caller.runtime}/lock`, JSON.stringify({ pid, verb, trigger, since }));
 }
 
 /**
  * Tries once to take the lock. Throws UserError if locking itself fails, because a full disk or a missing `flock` is no
  * bug in muster.
  */
-export async function tryLock({ system }: Call, path: string, holder: string): Promise<Lock> {
+export async function tryLock(system: System, path: string, holder: string): Promise<Lock> {
   try {
     return await system.lock(path, holder);
   } catch (error) {
