@@ -22,7 +22,7 @@ import { scenarioFields } from '../src/rehearsal/scenario-fields.ts';
 import { unitTypes } from '../src/systemd/unit-name.ts';
 
 /** What the schema says of a kind. */
-export type SchemaKind = Pick<Kind<unknown>, 'key' | 'metWhen' | 'polled' | 'schema' | 'parts'>;
+type SchemaKind = Pick<Kind<unknown>, 'key' | 'metWhen' | 'polled' | 'schema' | 'parts'>;
 
 export type JsonSchema = { [keyword: string]: unknown };
 type Properties = Record<string, JsonSchema>;
@@ -194,7 +194,7 @@ function objectSchema(schema: z.core.$ZodType): ObjectSchema {
   return { ...rest, type: 'object', additionalProperties: false, properties: properties as Properties };
 }
 
-/** Of what stands in the file: before any transformation, and optional where there is a default. */
+/** Describes a field as it is written in the file, so a field with a default is optional. */
 function jsonSchema(schema: z.core.$ZodType): JsonSchema {
   const made: JsonSchema = z.toJSONSchema(schema, {
     target: draft,
@@ -214,7 +214,7 @@ function jsonSchema(schema: z.core.$ZodType): JsonSchema {
       }
       if (json.type === 'boolean') Object.assign(json, { errorMessage: 'must be `true` or `false`' });
       const { def } = zodSchema._zod;
-      // A default is known as what the definition makes of the text.
+      // zod holds the default of a duration in milliseconds, but the file has it as text.
       if (def.type === 'default')
         json.default =
           json.type === 'string' && typeof def.defaultValue === 'number'
@@ -239,7 +239,7 @@ function addHabits(schema: JsonSchema): void {
   }
 }
 
-/** It takes `true` and `false`, and the other words for them. */
+/** True if the field takes `true` and `false`, and the other words for them. */
 export function isFlag(field: JsonSchema): boolean {
   return field['pattern'] === flagPattern;
 }

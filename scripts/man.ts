@@ -177,7 +177,8 @@ export function filePage(version: string, date: string): string {
 
 function kindLines(key: string, schema: JsonSchema, polled: boolean | 'as-parts'): string[] {
   const { [key]: main = {}, ...own } = propertiesOf(schema);
-  const how = polled === 'as-parts' ? 'watched like its parts' : polled ? 'polled' : 'watched by events';
+  const ownWay = polled ? 'polled' : 'watched by events';
+  const how = polled === 'as-parts' ? 'watched like its parts' : ownWay;
   return subsection(
     `${key}: ${wordsOf(main)}`.trimEnd(),
     prose(`${sentence(main['description'])} (${how}).`),

@@ -1,5 +1,6 @@
 /** V8 compiles a function at its first call. A snapshot that is taken after a simulated start has that work done. */
 import { readConfig } from '../config/read-config.ts';
+import { dateOf } from '../lib/iso-time.ts';
 import { rehearse, type Rehearsal } from './rehearse.ts';
 import { fairWeather } from './scenario.ts';
 
@@ -17,6 +18,5 @@ services: [corosync, pacemaker, pcsd]
 export function warmUp(): Promise<Rehearsal> {
   const { config } = readConfig([{ file: 'muster.yaml', text }]);
   if (config === undefined) throw new Error('the file of the warm-up is invalid');
-  // eslint-disable-next-line no-restricted-globals -- A fixed date reads no clock.
-  return rehearse(config, fairWeather, { host: 'n1', version: '', startedAt: new Date(0) });
+  return rehearse(config, fairWeather, { host: 'n1', version: '', startedAt: dateOf('1970-01-01T00:00:00Z') });
 }

@@ -7,11 +7,12 @@ import { fallbackScript } from '../../scripts/fallback-script.ts';
 import { fileSchema, scenarioSchema } from '../../scripts/json-schema.ts';
 import { filePage, musterPage } from '../../scripts/man.ts';
 
-const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
+const root = new URL('../../', import.meta.url);
+const read = (path: string): string => readFileSync(new URL(path, root), 'utf8');
 const json = (schema: object): string => `${JSON.stringify(schema, null, 2)}\n`;
 
 const inUnits = (names: readonly string[]) => Object.fromEntries(names.map(name => [name, read(`units/${name}`)]));
-const unitFolder = readdirSync(new URL('../../units', import.meta.url)).toSorted();
+const unitFolder = readdirSync(new URL('units', root)).toSorted();
 
 /**
  * The texts of muster's systemd unit files, by name. They contain placeholders such as `@command@`, which `filled` in

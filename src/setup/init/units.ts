@@ -8,6 +8,7 @@ import { clusterSoftware, timeDaemons } from '../../cluster/units.ts';
 import { isBelow } from '../../checks/cluster-provides.ts';
 import { docker, usesDocker } from '../../checks/cluster/needs/dependencies.ts';
 import { isSleep } from '../../checks/file/delays.ts';
+import { splitQuotedWords, stripOuterQuotes } from '../../lib/quoted-words.ts';
 import { completeUnitName, isUnitName, pathOfUnit, simplifyPath, unitType } from '../../systemd/unit-name.ts';
 import { isWrittenByMuster } from '../files.ts';
 import { exists, isEnabled, isIdle, type NodeEvidence } from './evidence.ts';
@@ -100,8 +101,7 @@ function isPrerequisite(name: string, evidence: NodeEvidence, mounts: readonly M
 
 /** Splits a command into words, and removes the prefixes of systemd.service(5) from the name of the program. */
 function words(command: string): string[] {
-  const found = [...command.matchAll(/"([^"]*)"|'([^']*)'|(\S+)/g)].map(([, ...parts]) => parts.find(Boolean) ?? '');
-  const [program = '', ...rest] = found;
+  const [program = '', ...rest] = splitQuotedWords(command, 'whole-word').map(stripOuterQuotes);
   return [program.replace(/^[-+!:@|]+/, ''), ...rest];
 }
 
