@@ -148,7 +148,7 @@ function kindSchema({ key, metWhen, schema, parts }: SchemaKind): ObjectSchema {
   const described = { ...own.properties[key], description: `met when ${metWhen}` };
   return {
     ...own,
-    errorMessage: taking(key, Object.keys(own.properties)),
+    errorMessage: describeAllowedFields(key, Object.keys(own.properties)),
     required: [...new Set([key, ...((own['required'] as string[] | undefined) ?? [])])],
     properties: { ...own.properties, [key]: parts ? withParts(described, parts.path.slice(1), parts.form) : described },
   };
@@ -170,7 +170,7 @@ function prerequisiteSchema(kind: SchemaKind): ObjectSchema {
   ];
   return {
     ...own,
-    errorMessage: taking(kind.key, [...Object.keys(properties), ...common]),
+    errorMessage: describeAllowedFields(kind.key, [...Object.keys(properties), ...common]),
     properties: {
       ...Object.fromEntries(
         Object.keys(properties).map(name => [name, reference('kinds', kind.key, 'properties', name)]),
@@ -180,7 +180,7 @@ function prerequisiteSchema(kind: SchemaKind): ObjectSchema {
   };
 }
 
-function taking(key: string, fields: readonly string[]): string {
+function describeAllowedFields(key: string, fields: readonly string[]): string {
   return `beside \`${key}\` there can be ${fields.filter(field => field !== key).join(', ') || 'nothing'}`;
 }
 
@@ -223,14 +223,14 @@ function jsonSchema(schema: z.core.$ZodType): JsonSchema {
     },
   });
   delete made['$schema'];
-  addHabits(made);
+  addOtherSpellings(made);
   return made;
 }
 
 /** The other spellings of a field that src/config/habits.ts takes. */
-function addHabits(schema: JsonSchema): void {
+function addOtherSpellings(schema: JsonSchema): void {
   for (const field of Object.values((schema['properties'] ?? {}) as Properties)) {
-    addHabits(field);
+    addOtherSpellings(field);
     const { type, pattern, items } = field as { type?: string; pattern?: string; items?: JsonSchema };
     if (type === 'boolean') Object.assign(field, { type: ['boolean', 'string'], pattern: flagPattern });
     if (pattern === durationPattern.source) Object.assign(field, { type: ['string', 'number'], minimum: 0 });

@@ -107,7 +107,7 @@ function verbLines(verb: VerbDefinition): string[] {
   const words = argument ? ` ${argument.form.replaceAll(/[\w]+/g, word => italic(word))}` : '';
   return [
     item(`${bold(`muster ${name}`)} [${italic('options')}]${words}`, prose(what)),
-    ...deeper(...optionLines([...options, ...ownFormat])),
+    ...indent(...optionLines([...options, ...ownFormat])),
   ];
 }
 
@@ -133,9 +133,9 @@ const fileDescription = [
 
 export function filePage(version: string, date: string): string {
   const schema = fileSchema();
-  const { prerequisites, services, ...top } = propertiesOf(schema);
+  const { prerequisites, services, ...top } = getProperties(schema);
   const { kinds: described, service, ...common } = schema['definitions'] as Record<string, JsonSchema>;
-  const fields = (of: JsonSchema | undefined) => Object.entries(propertiesOf(of)).flatMap(fieldLines);
+  const fields = (of: JsonSchema | undefined) => Object.entries(getProperties(of)).flatMap(fieldLines);
   const named = (...names: readonly string[]) => names.flatMap(name => fieldLines([name, common[name] ?? {}]));
   const byKey = (described ?? {}) as Record<string, JsonSchema>;
   return page(
@@ -176,13 +176,13 @@ export function filePage(version: string, date: string): string {
 }
 
 function kindLines(key: string, schema: JsonSchema, polled: boolean | 'as-parts'): string[] {
-  const { [key]: main = {}, ...own } = propertiesOf(schema);
+  const { [key]: main = {}, ...own } = getProperties(schema);
   const ownWay = polled ? 'polled' : 'watched by events';
   const how = polled === 'as-parts' ? 'watched like its parts' : ownWay;
   return subsection(
-    `${key}: ${wordsOf(main)}`.trimEnd(),
+    `${key}: ${describeValues(main)}`.trimEnd(),
     prose(`${sentence(main['description'])} (${how}).`),
-    ...Object.entries({ ...own, ...propertiesOf(main) }).flatMap(fieldLines),
+    ...Object.entries({ ...own, ...getProperties(main) }).flatMap(fieldLines),
   );
 }
 
@@ -192,18 +192,18 @@ function fieldLines([name, field]: readonly [string, JsonSchema]): string[] {
   const usual = 'default' in field ? ` (default: \`${plain(field['default'])}\`)` : '';
   return [
     item(
-      `${bold(`${name}:`)} ${escaped(wordsOf(field))}`.trimEnd(),
+      `${bold(`${name}:`)} ${escaped(describeValues(field))}`.trimEnd(),
       prose(`${sentence(field['description'])}${usual}`),
     ),
-    ...deeper(
+    ...indent(
       ...meanings.map((meaning, i) => item(bold(plain(choices[i])), prose(meaning))),
-      ...Object.entries(propertiesOf(field)).flatMap(fieldLines),
+      ...Object.entries(getProperties(field)).flatMap(fieldLines),
     ),
   ];
 }
 
 /** The allowed values, or an example. */
-function wordsOf(field: JsonSchema): string {
+function describeValues(field: JsonSchema): string {
   if (isFlag(field)) return 'true|false';
   if (field['pattern'] === durationPattern.source) return 'DURATION';
   if (field['type'] === 'integer' || (field['type'] === 'number' && !('const' in field))) return 'NUMBER';
@@ -211,7 +211,7 @@ function wordsOf(field: JsonSchema): string {
   return [...new Set(words.filter(word => word !== undefined).map(plain))].join('|');
 }
 
-function propertiesOf(schema: JsonSchema | undefined): Readonly<Record<string, JsonSchema>> {
+function getProperties(schema: JsonSchema | undefined): Readonly<Record<string, JsonSchema>> {
   return (schema?.['properties'] ?? {}) as Record<string, JsonSchema>;
 }
 
@@ -240,11 +240,11 @@ export function escaped(text: string): string {
   return text
     .replaceAll(/\s+/g, ' ')
     .replaceAll(/[\\'"`^~-]/g, character => special[character] ?? character)
-    .replaceAll(/[^ -~]/gu, character => String.raw`\[u${hexOf(character)}]`)
+    .replaceAll(/[^ -~]/gu, character => String.raw`\[u${formatCodePoint(character)}]`)
     .replace(/^\./, String.raw`\&.`);
 }
 
-function hexOf(character: string): string {
+function formatCodePoint(character: string): string {
   return (character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0');
 }
 
@@ -258,7 +258,7 @@ function italic(text: string): string {
 
 /** Makes words in backticks bold. */
 export function prose(text: string): string {
-  return folded(
+  return foldSource(
     text
       .split('`')
       .map((part, i) => (i % 2 === 1 ? bold(part) : escaped(part)))
@@ -267,7 +267,7 @@ export function prose(text: string): string {
 }
 
 /** Folds the source at 80 columns, and protects lines that look like requests of troff. */
-function folded(text: string): string {
+function foldSource(text: string): string {
   const lines: string[] = [];
   let line = '';
   for (const word of text.split(' ')) {
@@ -285,7 +285,7 @@ function item(tag: string, ...meaning: readonly string[]): string {
   return ['.TP', tag, ...meaning].join('\n');
 }
 
-function deeper(...inner: readonly string[]): string[] {
+function indent(...inner: readonly string[]): string[] {
   return inner.length === 0 ? [] : ['.RS', ...inner, '.RE'];
 }
 

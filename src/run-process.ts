@@ -20,11 +20,11 @@ declare const MUSTER_VERSION: string | undefined;
 const version = typeof MUSTER_VERSION === 'string' ? MUSTER_VERSION : '0.0.0-source';
 
 /** The size of Node's thread pool. Name lookups get half of it, so the default of four would allow only two at a time. */
-const threads = '16';
+const threadPoolSize = '16';
 
 /** Runs the command line that this process was started with, and ends the process. */
 export async function runProcess(): Promise<void> {
-  process.env['UV_THREADPOOL_SIZE'] ??= threads;
+  process.env['UV_THREADPOOL_SIZE'] ??= threadPoolSize;
   // Remove Node's limit on listeners, because hundreds of prerequisite checks may listen to one abort signal. Node
   // before version 24 would print a leak warning for that.
   setMaxListeners(0);
@@ -32,10 +32,10 @@ export async function runProcess(): Promise<void> {
   // Catch write errors on stdout and stderr. A closed pipe (`muster up | head`) or a full disk must not abort a cluster
   // start half-way.
   process.stderr.on('error', () => undefined);
-  let written = true;
+  let isStdoutWritten = true;
   process.stdout.on('error', ({ code, message }: NodeJS.ErrnoException) => {
     if (code === 'EPIPE') return;
-    written = false;
+    isStdoutWritten = false;
     process.stderr.write(`muster: ${labelled('result-unwritten', { reason: message })}\n`);
   });
 
@@ -61,7 +61,7 @@ export async function runProcess(): Promise<void> {
   await endChildren().catch(logError);
   // muster flushes its output and then exits explicitly, because a handle that was left open must not hold up a boot.
   await progress?.drained();
-  const end = () => process.stderr.write('', () => exit(written ? exitCode : exitCode || 1));
+  const end = () => process.stderr.write('', () => exit(isStdoutWritten ? exitCode : exitCode || 1));
   // Node calls the write callback before it emits stdout's `error` event. `setImmediate` waits for that event, so that
   // a failed write changes the exit status.
   process.stdout.write('', () => setImmediate(end));
@@ -127,13 +127,13 @@ function createConsole(progress: Output | undefined): Console {
 
 /** Asks a question on the terminal. Anything but a yes counts as a no, including the end of the input and Ctrl-C. */
 async function confirm(question: string): Promise<boolean> {
-  const asking = createInterface({ input: process.stdin, output: process.stderr });
+  const prompt = createInterface({ input: process.stdin, output: process.stderr });
   const ended = Promise.withResolvers<string>();
-  asking.once('SIGINT', () => ended.resolve(''));
-  asking.once('close', () => ended.resolve(''));
-  asking.question(question, answer => ended.resolve(answer));
+  prompt.once('SIGINT', () => ended.resolve(''));
+  prompt.once('close', () => ended.resolve(''));
+  prompt.question(question, answer => ended.resolve(answer));
   const answer = await ended.promise;
-  asking.close();
+  prompt.close();
   return /^y(es)?$/i.test(answer.trim());
 }
 

@@ -18,9 +18,9 @@ import type { CommonOptions } from './verbs.ts';
  * How long muster waits for systemd to answer over D-Bus during a run. It is long enough to outlast a restart of the
  * bus.
  */
-const patienceOfRuns: Milliseconds = 25_000;
+const runBusTimeoutMs: Milliseconds = 25_000;
 
-const patienceByHand: Milliseconds = 5_000;
+const manualBusTimeoutMs: Milliseconds = 5_000;
 
 export type CallStyle = Call['style'];
 
@@ -139,7 +139,7 @@ export class Call<Options = object> implements CliContext, Observer {
    */
   withPorts<T>(work: (ports: Ports) => Promise<T>, loading?: Promise<unknown>): Promise<T> {
     return this.#withConnection(
-      { first: this.atBoot ? patienceOfRuns : patienceByHand, later: patienceOfRuns },
+      { first: this.atBoot ? runBusTimeoutMs : manualBusTimeoutMs, later: runBusTimeoutMs },
       work,
       loading,
     );
@@ -149,11 +149,11 @@ export class Call<Options = object> implements CliContext, Observer {
    * Works like `withPorts`, but waits only 5 seconds for systemd to answer. This suits commands that change nothing.
    */
   withPortsToLook<T>(work: (ports: Ports) => Promise<T>, loading?: Promise<unknown>): Promise<T> {
-    return this.#withConnection({ first: patienceByHand, later: patienceByHand }, work, loading);
+    return this.#withConnection({ first: manualBusTimeoutMs, later: manualBusTimeoutMs }, work, loading);
   }
 
-  async #withConnection<T>(patience: Patience, work: (ports: Ports) => Promise<T>, loading?: Promise<unknown>) {
-    const connecting = this.system.connect(this.bus, patience);
+  async #withConnection<T>(busTimeouts: Patience, work: (ports: Ports) => Promise<T>, loading?: Promise<unknown>) {
+    const connecting = this.system.connect(this.bus, busTimeouts);
     // This promise serves only to close the connection to systemd, so it ignores a failure to connect. `await
     // connecting` throws that error later, but only if muster.yaml is valid.
     const toClose = connecting.catch(logError);

@@ -15,7 +15,7 @@ import type { System } from './context.ts';
 import { misplaced, createNeedsRootError } from './usage-errors.ts';
 import type { Call } from './call.ts';
 
-interface Changed {
+interface InstallOutcome {
   readonly exitCode: number;
   readonly nextBoot?: NextBoot | undefined;
   readonly findings?: readonly Finding[];
@@ -23,41 +23,41 @@ interface Changed {
   readonly isDisabled?: boolean;
 }
 
-type Work = (installing: InstallContext, ports: Ports) => Promise<Changed>;
+type InstallAction = (installing: InstallContext, ports: Ports) => Promise<InstallOutcome>;
 
 /**
  * Runs the `work` of `muster install` or `muster uninstall`. It first checks for root and takes the lock that keeps two
  * of these commands from running at once.
  */
 export async function changeInstallation(
-  call: Call<{ dryRun?: true }>,
+  context: Call<{ dryRun?: true }>,
   verb: 'install' | 'uninstall',
-  work: Work,
+  work: InstallAction,
 ): Promise<number> {
-  const { dryRun = false } = call.options;
+  const { dryRun = false } = context.options;
   const command = `muster ${verb}`;
-  if (!call.usesBootFile)
+  if (!context.usesBootFile)
     throw misplaced('--user and --config', `${command} is about the boot of this machine, which reads ${configPath}`);
-  if (!dryRun && call.system.userId !== 0)
+  if (!dryRun && context.system.userId !== 0)
     throw createNeedsRootError(`${command} changes what systemd starts at boot`, `${command} --dry-run`);
 
-  const lock = dryRun ? undefined : await takeInstallLock(call.system);
-  const log = new ChangeLog(call.console, call.options, dryRun);
-  let changed: Changed | undefined;
+  const lock = dryRun ? undefined : await takeInstallLock(context.system);
+  const log = new ChangeLog(context.console, context.options, dryRun);
+  let changed: InstallOutcome | undefined;
 
   try {
-    changed = await call
-      .withPorts(ports => work(installContext(call.system, ports, log.say, dryRun), ports))
+    changed = await context
+      .withPorts(ports => work(installContext(context.system, ports, log.say, dryRun), ports))
       .catch(throwInWords);
     return changed.exitCode;
   } finally {
     lock?.release();
     // Print the summary of changes even after a failure, because the listed steps have been done.
     log.end();
-    if (changed && dryRun) call.console.err('dry run: nothing was changed\n');
-    if (changed) printNextBoot(call, changed);
-    printFindings(call, changed?.findings);
-    call.print({
+    if (changed && dryRun) context.console.err('dry run: nothing was changed\n');
+    if (changed) printNextBoot(context, changed);
+    printFindings(context, changed?.findings);
+    context.print({
       schema: `muster.${verb}/1`,
       dryRun,
       steps: log.lines,
@@ -67,20 +67,20 @@ export async function changeInstallation(
   }
 }
 
-export function printFindings(call: Call, findings: readonly Finding[] = []): void {
-  const shown = findings.filter(({ severity }) => !call.options.quiet || severity !== 'note');
+export function printFindings(context: Call, findings: readonly Finding[] = []): void {
+  const shown = findings.filter(({ severity }) => !context.options.quiet || severity !== 'note');
   if (shown.length === 0) return;
-  const page = new Page(call.errStyle);
+  const page = new Page(context.errStyle);
   addFindings(page, shown);
-  call.console.err(`\n${String(page)}`);
+  context.console.err(`\n${String(page)}`);
 }
 
-function printNextBoot(call: Call, { nextBoot, isDisabled }: Changed): void {
-  if (!nextBoot || (call.options.quiet && !isAlarming(nextBoot))) return;
+function printNextBoot(context: Call, { nextBoot, isDisabled }: InstallOutcome): void {
+  if (!nextBoot || (context.options.quiet && !isAlarming(nextBoot))) return;
   if (!isDisabled && ['starts', 'unknown'].includes(nextBoot.outcome))
-    call.say('from the next boot on, muster starts the cluster; after that boot, see: muster report');
-  call.console.err(renderNextBoot(nextBoot, call.errStyle));
-  call.console.err(warningAfterInstall(nextBoot));
+    context.say('from the next boot on, muster starts the cluster; after that boot, see: muster report');
+  context.console.err(renderNextBoot(nextBoot, context.errStyle));
+  context.console.err(warningAfterInstall(nextBoot));
 }
 
 /**

@@ -11,23 +11,23 @@ import type { Call } from './call.ts';
 import { resolveNames } from './prerequisite-names.ts';
 
 /** Checks all prerequisites once, at the same time. Starts nothing. */
-export function check(call: Call, asked: readonly string[]): Promise<number> {
-  const reading = loadOrExplain(call, { revealing: isOnTerminal(call) }).then(config => ({
+export function runCheckCommand(context: Call, typedNames: readonly string[]): Promise<number> {
+  const reading = loadOrExplain(context, { revealing: isOnTerminal(context) }).then(config => ({
     config,
-    chosen: choose(config.prerequisites, asked),
+    chosen: selectPrerequisites(config.prerequisites, typedNames),
   }));
 
-  return call.interruptible(async signal => {
-    const [prerequisites, findings] = await call.withPortsToLook(async ports => {
+  return context.interruptible(async signal => {
+    const [prerequisites, findings] = await context.withPortsToLook(async ports => {
       const { config, chosen } = await reading;
       const names = chosen.map(({ name }) => name);
-      const checks = Promise.all(chosen.map(one => checkOnce(one, ports, signal)));
+      const checks = Promise.all(chosen.map(prerequisite => checkOnce(prerequisite, ports, signal)));
       return Promise.all([checks, prerequisiteFindings(names, look(config, ports, { signal }), { ...ports, signal })]);
     }, reading);
 
     const met = prerequisites.every(({ required, status }) => !required || status === 'met');
-    const text = () => renderCheck(prerequisites, call.style, findings);
-    call.print({ schema: 'muster.check/1', met, prerequisites, findings }, { text });
+    const text = () => renderCheck(prerequisites, context.style, findings);
+    context.print({ schema: 'muster.check/1', met, prerequisites, findings }, { text });
     return met && !findings.some(({ code }) => code === 'not-a-pattern') ? exitStatus.success : exitStatus.failure;
   });
 }
@@ -40,7 +40,7 @@ function isOnTerminal({ console, atBoot }: Call): boolean {
   return console.outIsTerminal && console.errIsTerminal && !atBoot;
 }
 
-function choose(all: readonly Prerequisite[], names: readonly string[]): readonly Prerequisite[] {
+function selectPrerequisites(all: readonly Prerequisite[], names: readonly string[]): readonly Prerequisite[] {
   return names.length === 0
     ? all
     : resolveNames(names, all).flatMap(name => all.find(entry => entry.name === name) ?? []);

@@ -17,22 +17,24 @@ const namesFor: Readonly<Record<string, string>> = {
  * Returns what the shell offers for an option's value or an argument: fixed choices, names or files. `then` is a suffix
  * to append, like the `=` in `name=30s`.
  */
-function valueOf({ choices, form, placeholder }: Value) {
+function findCompletions({ choices, form, placeholder }: Value) {
   const [, word = '', then = ''] = /(\w+)(=?)/.exec(form ?? placeholder ?? '') ?? [];
   return { choices: choices?.join(' '), names: namesFor[word], isFile: word === 'file', then };
 }
 
 type Value = ValueDefinition & { readonly form?: string; readonly placeholder?: string | undefined };
 
-const flagsOf = ({ short, long }: VisibleOption): string[] => (short ? [short, long] : [long]);
+const listFlags = ({ short, long }: VisibleOption): string[] => (short ? [short, long] : [long]);
 const verbNames = verbs.map(({ name }) => name).join(' ');
 const verbsWithHelp = [...verbs, { name: 'help', description: 'Show the help of a verb.' }];
-const headOf = (shell: string): string => `# ${shell} completion of muster, as printed by: muster completion ${shell}
+const renderHeader = (
+  shell: string,
+): string => `# ${shell} completion of muster, as printed by: muster completion ${shell}
 # The names in the prerequisites file come from: muster completion --names prerequisites|services [--config FILE]`;
 
 /** Returns a script that needs only bash 4.4. It never evaluates the command line or a name. */
 export function bashCompletion(): string {
-  return `${headOf('bash')}
+  return `${renderHeader('bash')}
 # What can stand somewhere: of CHOICE..., names KIND, file, anything; = after it: = follows; ...: more may follow.
 
 _muster_expects() { # VERB options|argument|OPTION
@@ -107,13 +109,13 @@ function bashCases(verb: VerbDefinition): string[] {
   const options = visibleOptions(verb);
   const values = options
     .filter(({ placeholder }) => placeholder)
-    .flatMap(option => flagsOf(option).map(flag => line(flag, bashValue(option) + (option.several ? '...' : ''))));
+    .flatMap(option => listFlags(option).map(flag => line(flag, bashValue(option) + (option.several ? '...' : ''))));
   const argument = verb.argument ? [line('argument', bashValue(verb.argument))] : [];
   return [line('options', `of ${options.map(({ long }) => long).join(' ')}`), ...argument, ...values];
 }
 
 function bashValue(value: Value): string {
-  const { choices, names, isFile, then } = valueOf(value);
+  const { choices, names, isFile, then } = findCompletions(value);
   if (choices) return `of ${choices}`;
   if (names) return `names ${names}${then}`;
   return isFile ? 'file' : 'anything';
@@ -122,7 +124,7 @@ function bashValue(value: Value): string {
 /** Returns a script that can be sourced, or saved as `_muster` in a folder of `fpath`. */
 export function zshCompletion(): string {
   return `#compdef muster
-${headOf('zsh')}
+${renderHeader('zsh')}
 
 _muster_names() { # what compadd takes, and KIND
   local -a names config
@@ -138,7 +140,7 @@ _muster_goes_on() { # OPTION KIND: another value of the last option
 
 _muster_verbs() {
   local -a verbs=(
-${verbsWithHelp.map(({ name, description }) => `    ${quotedForZsh(`${name}:${description}`)}`).join('\n')}
+${verbsWithHelp.map(({ name, description }) => `    ${quoteForZsh(`${name}:${description}`)}`).join('\n')}
   )
   _describe -t verbs verb verbs
 }
@@ -165,18 +167,18 @@ function zshCase(verb: VerbDefinition): string {
   const specs = visibleOptions(verb).flatMap(zshOption);
   if (argument)
     specs.push(`${argument.form.includes('...') ? '*' : '1'}:${argument.description}:${zshValue(argument)}`);
-  return [`    ${name}) _arguments`, ...specs.map(quotedForZsh), '&& ret=0 ;;'].join(' \\\n      ');
+  return [`    ${name}) _arguments`, ...specs.map(quoteForZsh), '&& ret=0 ;;'].join(' \\\n      ');
 }
 
 function zshOption(option: VisibleOption): string[] {
   const { long, description, placeholder, optional, several } = option;
   const before = zshRepetition(option);
   const what = `[${description.replaceAll(/[[\]\\]/g, '\\$&')}]`;
-  if (placeholder === undefined) return flagsOf(option).map(flag => `${before}${flag}${what}`);
+  if (placeholder === undefined) return listFlags(option).map(flag => `${before}${flag}${what}`);
 
   const after = `${optional ? '::' : ':'}${placeholder.replaceAll(/[[:\\]/g, '\\$&')}:${zshValue(option)}`;
-  const specs = flagsOf(option).map(flag => `${before}${flag}${flag === long ? '=' : ''}${what}${after}`);
-  return several ? [...specs, `*: : _muster_goes_on ${long} ${valueOf(option).names}`] : specs;
+  const specs = listFlags(option).map(flag => `${before}${flag}${flag === long ? '=' : ''}${what}${after}`);
+  return several ? [...specs, `*: : _muster_goes_on ${long} ${findCompletions(option).names}`] : specs;
 }
 
 /**
@@ -189,18 +191,18 @@ function zshRepetition({ short, long, repeatable, several }: VisibleOption): str
 }
 
 function zshValue(value: Value): string {
-  const { choices, names, isFile, then } = valueOf(value);
+  const { choices, names, isFile, then } = findCompletions(value);
   if (choices) return `(${choices})`;
   if (names) return `_muster_names${then && ` -S ${then}`} ${names}`;
   return isFile ? '_files' : ' ';
 }
 
-function quotedForZsh(text: string): string {
+function quoteForZsh(text: string): string {
   return `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }
 
 export function fishCompletion(): string {
-  return `${headOf('fish')}
+  return `${renderHeader('fish')}
 
 function __muster_names # KIND
     set -l config
@@ -234,7 +236,7 @@ end
 complete -c muster -f
 complete -c muster -n "__muster_verb ''" -s h -l help -d 'show this help'
 complete -c muster -n "__muster_verb ''" -s V -l version -d 'print the version'
-${verbsWithHelp.map(({ name, description }) => `complete -c muster -n "__muster_verb ''" -a ${name} -d ${quotedForFish(description)}`).join('\n')}
+${verbsWithHelp.map(({ name, description }) => `complete -c muster -n "__muster_verb ''" -a ${name} -d ${quoteForFish(description)}`).join('\n')}
 complete -c muster -n '__muster_verb help' -a '${verbNames}'
 ${verbs.flatMap(fishLines).join('\n')}
 `;
@@ -245,25 +247,25 @@ function fishLines(verb: VerbDefinition): string[] {
   const when = (more = '') => `complete -c muster -n '__muster_verb ${name}${more}'`;
   const lines = visibleOptions(verb).flatMap(option => {
     const { short, long, description, placeholder, optional, several } = option;
-    const flag = `${when()}${short ? ` -s ${short.slice(1)}` : ''} -l ${long.slice(2)} -d ${quotedForFish(description)}`;
-    const valueIf = (test: string) => when(`; and ${test} ${flagsOf(option).join(' ')}`) + fishValue(option);
+    const flag = `${when()}${short ? ` -s ${short.slice(1)}` : ''} -l ${long.slice(2)} -d ${quoteForFish(description)}`;
+    const valueIf = (test: string) => when(`; and ${test} ${listFlags(option).join(' ')}`) + fishValue(option);
 
     if (placeholder === undefined) return flag;
     if (optional) return [flag, valueIf('__muster_follows')];
-    if (valueOf(option).isFile) return `${flag} -r -F`;
+    if (findCompletions(option).isFile) return `${flag} -r -F`;
     return [`${flag} -x${fishValue(option)}`, ...(several ? [valueIf('__muster_goes_on')] : [])];
   });
 
-  return argument ? [...lines, `${when()}${fishValue(argument)} -d ${quotedForFish(argument.description)}`] : lines;
+  return argument ? [...lines, `${when()}${fishValue(argument)} -d ${quoteForFish(argument.description)}`] : lines;
 }
 
 function fishValue(value: Value): string {
-  const { choices, names, then } = valueOf(value);
+  const { choices, names, then } = findCompletions(value);
   const words = choices ?? (names && `(__muster_names ${names})${then}`);
-  return words ? ` -a ${quotedForFish(words)}` : '';
+  return words ? ` -a ${quoteForFish(words)}` : '';
 }
 
 /** Quotes a text for fish. Inside single quotes, fish needs only backslashes and single quotes escaped. */
-function quotedForFish(text: string): string {
+function quoteForFish(text: string): string {
   return `'${text.replaceAll(/['\\]/g, '\\$&')}'`;
 }

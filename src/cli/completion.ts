@@ -16,16 +16,16 @@ import type { VerbOptions } from './verbs.ts';
  * How long Tab completion waits to read muster.yaml or the saved reports. The limit is short, so that a slow disk does
  * not freeze the shell.
  */
-const patience = 2000;
+const readTimeoutMs = 2000;
 
-export async function completion(
-  call: Call<VerbOptions<'completion'>>,
+export async function runCompletionCommand(
+  context: Call<VerbOptions<'completion'>>,
   [shell = '']: readonly string[],
 ): Promise<number> {
-  const { names } = call.options;
+  const { names } = context.options;
   const script = { bash: bashCompletion, zsh: zshCompletion, fish: fishCompletion }[shell];
-  if (names) call.console.out((await namesOf(names, call)).map(name => `${name}\n`).join(''));
-  else if (script) call.console.out(script());
+  if (names) context.console.out((await listNames(names, context)).map(name => `${name}\n`).join(''));
+  else if (script) context.console.out(script());
   else throw new UserError('no-shell');
   return exitStatus.success;
 }
@@ -34,20 +34,22 @@ export async function completion(
  * Returns the names to offer on Tab, such as those of the prerequisites. If muster.yaml is missing, invalid or too
  * slow, there are none, because completion cannot report errors.
  */
-async function namesOf(kind: string, call: Call): Promise<readonly string[]> {
+async function listNames(kind: string, context: Call): Promise<readonly string[]> {
   if (kind === 'codes') {
     // Import the large lists of message codes only when codes are completed, because completion must be quick.
     const { codeGroups } = await import('./explain.ts');
     return [...new Set(codeGroups().flatMap(({ entries }) => entries.map(({ code }) => code)))];
   }
 
-  if (kind === 'comparisons') return ['all', ...(await namesOf('boots', call))];
+  if (kind === 'comparisons') return ['all', ...(await listNames('boots', context))];
   if (kind === 'boots') {
-    const kept = await call.within(patience, readBoots({ ...call.history, notice: () => undefined }));
-    return kept === timedOut ? [] : numberBoots(kept, call.system.identity().bootId).map(boot => String(boot.offset));
+    const kept = await context.within(readTimeoutMs, readBoots({ ...context.history, notice: () => undefined }));
+    return kept === timedOut
+      ? []
+      : numberBoots(kept, context.system.identity().bootId).map(boot => String(boot.offset));
   }
 
-  const loaded = await call.within(patience, load(call, { trusting: true }));
+  const loaded = await context.within(readTimeoutMs, load(context, { trusting: true }));
   if (loaded === timedOut || !loaded.config) return [];
   if (kind === 'services') return loaded.config.services.map(({ unit }) => unit.replace(/\.service$/, ''));
   return loaded.config.prerequisites.map(({ name }) => name);

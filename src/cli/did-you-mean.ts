@@ -15,7 +15,7 @@ import { withGuess } from './usage-errors.ts';
 export class CommandLineError extends UserError {}
 
 /** The names that other tools have for muster's verbs and options. */
-const otherVerbs = {
+const verbSynonyms = {
   up: ['start', 'run', 'boot', 'wait'],
   'up --recover': ['restart', 'recover'],
   'up --dry-run': ['dry-run'],
@@ -30,7 +30,7 @@ const otherVerbs = {
   release: ['unhold', 'resume', 'continue'],
   '--version': ['version'],
 };
-const otherOptions = {
+const optionSynonyms = {
   '--format json': ['--json', '--xml'],
   '--config': ['--file', '-f'],
   '--color never': ['--no-color'],
@@ -47,7 +47,7 @@ const inTheFile = 'set `deadline:` or `timeout:` in the prerequisites file';
  * Maps options that users know from other tools, such as `--timeout`, to advice on how to get the same effect with
  * muster.
  */
-const inOtherWays: Readonly<Record<string, string>> = {
+const adviceByForeignOption: Readonly<Record<string, string>> = {
   '-o': toAFile,
   '--output': toAFile,
   '--timeout': inTheFile,
@@ -60,11 +60,14 @@ function translate(word: string, others: Readonly<Record<string, readonly string
 
 /** Throws for `-config`. commander would read it as `-c onfig`, and report a missing file. */
 export function expectTwoDashes([name, ...words]: readonly string[]): void {
-  const verb = verbs.find(one => one.name === name);
+  const verb = verbs.find(candidate => candidate.name === name);
   const known = verb ? visibleOptions(verb).map(({ long }) => long) : [];
-  const given = words.map(word => word.split('=')[0] ?? '').find(word => known.includes(`-${word}`));
-  if (given)
-    throw new UserError('unknown-name', { what: `option of muster ${name}`, names: withGuess(given, `-${given}`) });
+  const mistyped = words.map(word => word.split('=')[0] ?? '').find(word => known.includes(`-${word}`));
+  if (mistyped)
+    throw new UserError('unknown-name', {
+      what: `option of muster ${name}`,
+      names: withGuess(mistyped, `-${mistyped}`),
+    });
 }
 
 /** Turns an error of commander into a message of muster. `command` is the program or verb that was being parsed. */
@@ -75,10 +78,13 @@ export function explainUsage(error: CommanderError, command: Command, argv: read
 
   switch (error.code) {
     case 'commander.unknownCommand':
-      return ['unknown-name', { what: 'verb', names: withGuess(word, translate(word, otherVerbs) ?? guess) }];
+      return ['unknown-name', { what: 'verb', names: withGuess(word, translate(word, verbSynonyms) ?? guess) }];
     case 'commander.unknownOption': {
       const what = verb ? `option of ${commandName}` : 'option before the verb';
-      return ['unknown-name', { what, names: dashMissing(word, verb, argv) ?? unknownOption(word, guess, verb) }];
+      return [
+        'unknown-name',
+        { what, names: suggestLongOption(word, verb, argv) ?? describeUnknownOption(word, guess, verb) },
+      ];
     }
     case 'commander.missingArgument':
       return ['argument-missing', { verb: commandName, what: word }];
@@ -104,23 +110,29 @@ function extractDetails({ message }: CommanderError): { word: string; guess: str
  * Suggests a long option for a misspelt one with a single dash, such as `--watch` for `-wach`. commander would read `-w
  * -ach`, and report `-ach`.
  */
-function dashMissing(word: string, verb: VerbDefinition | undefined, argv: readonly string[]): string | undefined {
-  const written = argv.find(one => /^-[^-]/.test(one) && one.endsWith(word.slice(1)));
+function suggestLongOption(
+  word: string,
+  verb: VerbDefinition | undefined,
+  argv: readonly string[],
+): string | undefined {
+  const written = argv.find(candidate => /^-[^-]/.test(candidate) && candidate.endsWith(word.slice(1)));
   if (word.startsWith('--') || written === undefined) return undefined;
   const guess = nearest(`-${written}`, verb ? visibleOptions(verb).map(({ long }) => long) : ['--help', '--version']);
   return guess && withGuess(written, guess);
 }
 
-function unknownOption(word: string, guess: string | undefined, verb: VerbDefinition | undefined): string {
-  const takes = (one: VerbDefinition, flag = '') =>
-    visibleOptions(one).some(({ flags, short, long }) => flags !== helpOption.flags && [short, long].includes(flag));
-  const takers = verbs.filter(one => takes(one, word)).map(({ name }) => name);
+function describeUnknownOption(word: string, guess: string | undefined, verb: VerbDefinition | undefined): string {
+  const takes = (candidate: VerbDefinition, flag = '') =>
+    visibleOptions(candidate).some(
+      ({ flags, short, long }) => flags !== helpOption.flags && [short, long].includes(flag),
+    );
+  const takers = verbs.filter(candidate => takes(candidate, word)).map(({ name }) => name);
   if (!verb) return takers.length > 0 ? `${word} (options come after the verb)` : withGuess(word, guess);
 
-  const advice = Object.hasOwn(inOtherWays, word) ? inOtherWays[word] : undefined;
+  const advice = Object.hasOwn(adviceByForeignOption, word) ? adviceByForeignOption[word] : undefined;
   if (advice !== undefined) return withGuess(word, undefined, advice);
 
-  const own = translate(word, otherOptions);
+  const own = translate(word, optionSynonyms);
   if (takes(verb, own?.split(' ')[0])) return withGuess(word, own);
   if (takers.length > 0) return `${word} (it is one of: ${takers.join(', ')})`;
   return withGuess(word, guess, `see: muster ${verb.name} --help`);

@@ -9,36 +9,36 @@ import { createNeedsRootError } from './usage-errors.ts';
  * Stops the services in reverse order, each within the TimeoutStopSec= of its unit (30 min for pacemaker). Stops
  * nothing more if one does not stop.
  */
-export async function down(call: Call<VerbOptions<'down'>>): Promise<number> {
-  const { dryRun = false, force = false, strict = false, mayStop = [] } = call.options;
-  if (!call.isPrivileged && !dryRun)
+export async function runDownCommand(context: Call<VerbOptions<'down'>>): Promise<number> {
+  const { dryRun = false, force = false, strict = false, mayStop = [] } = context.options;
+  if (!context.isPrivileged && !dryRun)
     throw createNeedsRootError('muster down stops system services', 'muster down --dry-run');
 
-  const request = { services: await servicesToStop(call), dryRun, force, strict, mayStop };
+  const request = { services: await servicesToStop(context), dryRun, force, strict, mayStop };
   if (strict && !force) {
-    const refusal = await call.withPorts(ports => refuseInBoot(call, ports, new AbortController().signal));
+    const refusal = await context.withPorts(ports => refuseInBoot(context, ports, new AbortController().signal));
     if (refusal) {
-      call.print(downDocument(refusal, dryRun));
+      context.print(buildDownDocument(refusal, dryRun));
       return refusal.exitCode;
     }
   }
-  const lock = dryRun ? undefined : await takeLock(call, 'down');
+  const lock = dryRun ? undefined : await takeLock(context, 'down');
 
   try {
-    const result = await call.withPorts(async ports => {
-      await call.expectSystemd(ports);
-      return stopNode(call, request, ports, stopSignal(call.system));
+    const result = await context.withPorts(async ports => {
+      await context.expectSystemd(ports);
+      return stopNode(context, request, ports, stopSignal(context.system));
     });
-    call.print(downDocument(result, dryRun));
+    context.print(buildDownDocument(result, dryRun));
     return result.exitCode;
   } catch (error) {
-    return endInterrupted(call, error, 'muster down');
+    return endInterrupted(context, error, 'muster down');
   } finally {
     lock?.release();
   }
 }
 
-function downDocument({ objections, services, nextBoot, losses }: StopResult, dryRun: boolean): object {
+function buildDownDocument({ objections, services, nextBoot, losses }: StopResult, dryRun: boolean): object {
   const isStopped = services?.every(({ result }) => result === 'stopped' || result === 'was down') ?? false;
   return {
     schema: 'muster.down/1',

@@ -19,34 +19,38 @@ import type { Call, CallStyle } from './call.ts';
 import { unknownNames } from './usage-errors.ts';
 
 /** Prints the cause and the remedy of codes, or a list of all codes. */
-export function explain(call: Call, asked: readonly string[]): number {
+export function runExplainCommand(context: Call, typedCodes: readonly string[]): number {
   const groups = codeGroups();
   const all = groups.flatMap(group => group.entries);
 
   // Accept codes in any case, because users copy words such as READY or NO RUN.
-  const asState = asked.join('-').toLowerCase().replaceAll(' ', '-');
-  const words = Object.hasOwn(nodeStates, asState) ? [asState] : asked;
+  const asState = typedCodes.join('-').toLowerCase().replaceAll(' ', '-');
+  const words = Object.hasOwn(nodeStates, asState) ? [asState] : typedCodes;
   const codes = words.map(code => code.toLowerCase()).map(code => codesOfSystemdResults.get(code) ?? code);
   const known = all.map(({ code }) => code);
   const unknown = codes.filter(code => !known.includes(code));
   if (unknown.length > 0) throw unknownNames('code', unknown, known, 'muster explain lists all');
 
-  const chosen = codes.length > 0 ? [...new Set(codes)].flatMap(code => all.filter(one => one.code === code)) : all;
+  const chosen = codes.length > 0 ? [...new Set(codes)].flatMap(code => all.filter(entry => entry.code === code)) : all;
   // `page` is the page of the documentation that explains the code.
-  const entries = chosen.map(one => ({ code: one.code, page: 'messages.md', text: paragraphsOf(one).join('\n\n') }));
-  const text = () => (codes.length > 0 ? renderEntries(chosen, call.style) : renderList(groups, call.style));
-  call.print({ schema: 'muster.explain/1', entries }, { text });
+  const entries = chosen.map(entry => ({
+    code: entry.code,
+    page: 'messages.md',
+    text: listParagraphs(entry).join('\n\n'),
+  }));
+  const text = () => (codes.length > 0 ? renderEntries(chosen, context.style) : renderList(groups, context.style));
+  context.print({ schema: 'muster.explain/1', entries }, { text });
   return exitStatus.success;
 }
 
-function paragraphsOf({ words, says, cause, remedy }: CodeEntry): string[] {
+function listParagraphs({ words, says, cause, remedy }: CodeEntry): string[] {
   return [...(words === undefined ? [] : [words]), `${says}: ${cause}`, `To do: ${remedy}`];
 }
 
 function renderEntries(entries: readonly CodeEntry[], style: CallStyle): string {
   const blocks = entries.flatMap(entry => [
     wrap('', `${entry.code} (${entry.kind})`, style.columns),
-    ...paragraphsOf(entry)
+    ...listParagraphs(entry)
       .slice(0, -1)
       .map(text => wrap('  ', clean(text, style), style.columns)),
     wrapSteps('  To do: ', clean(entry.remedy, style), style.columns),
@@ -55,7 +59,7 @@ function renderEntries(entries: readonly CodeEntry[], style: CallStyle): string 
 }
 
 /** Renders one line for each code. */
-function renderList(groups: readonly CodeGroup[], style: CallStyle): string {
+function renderList(groups: readonly MessageCodeGroup[], style: CallStyle): string {
   const width = Math.max(...groups.flatMap(({ entries }) => entries.map(({ code }) => code.length)));
   const line = ({ code, words, cause }: CodeEntry) =>
     cut(clean(`  ${code.padEnd(width)}  ${words ?? cause}`, style), style.columns, style);
@@ -75,61 +79,61 @@ export interface CodeEntry extends Explanation {
   readonly says: 'Cause' | 'Effect';
 }
 
-export interface CodeGroup {
+interface MessageCodeGroup {
   readonly title: string;
   readonly intro: string;
   readonly entries: readonly CodeEntry[];
 }
 
 /** Returns the entries of all codes, grouped by kind and sorted by code. */
-export function codeGroups(): readonly CodeGroup[] {
+export function codeGroups(): readonly MessageCodeGroup[] {
   return [
     {
       ...headings.messages,
-      entries: entriesOf(messages, ({ exit }) => `message, ${statusOf(exit)}`),
+      entries: buildEntries(messages, ({ exit }) => `message, ${describeExitStatus(exit)}`),
     },
     {
       ...headings.outcomes,
-      entries: entriesOf(
+      entries: buildEntries(
         outcomes satisfies Record<Outcome, OutcomeEntry>,
-        ({ exit }) => `outcome, ${statusOf(exit)}`,
+        ({ exit }) => `outcome, ${describeExitStatus(exit)}`,
         outcomeMeaning,
       ),
     },
     {
       ...headings.nodeStates,
-      entries: entriesOf(
+      entries: buildEntries(
         nodeStates satisfies Record<Exclude<NodeState, Outcome>, Explanation>,
         () => 'state of a node',
       ),
     },
     {
       ...headings.findings,
-      entries: entriesOf(findings, ({ severity }) => `finding, ${severity}`),
+      entries: buildEntries(findings, ({ severity }) => `finding, ${severity}`),
     },
     {
       ...headings.causes,
       entries: catalogue.toSorted(byCode).map(({ code, message, effect, remedy, rerun }) => ({
         code,
         kind: 'cause of a failure',
-        words: inCapitals(message),
+        words: capitalisePlaceholders(message),
         says: 'Effect' as const,
-        cause: inCapitals(effect),
-        remedy: `${inBothTools(inCapitals(remedy))}; ${rerunSteps[rerun]}`,
+        cause: capitalisePlaceholders(effect),
+        remedy: `${inBothTools(capitalisePlaceholders(remedy))}; ${rerunSteps[rerun]}`,
       })),
     },
     {
       ...headings.objections,
-      entries: entriesOf(objections, () => 'reason not to stop'),
+      entries: buildEntries(objections, () => 'reason not to stop'),
     },
     {
       ...headings.problems,
-      entries: entriesOf(problems, () => 'problem of the file'),
+      entries: buildEntries(problems, () => 'problem of the file'),
     },
   ];
 }
 
-function entriesOf<Value extends Explanation & { readonly words?: string }>(
+function buildEntries<Value extends Explanation & { readonly words?: string }>(
   all: Readonly<Record<string, Value>>,
   kindOf: (value: Value) => string,
   wordsByCode: Readonly<Record<string, string>> = {},
@@ -138,20 +142,20 @@ function entriesOf<Value extends Explanation & { readonly words?: string }>(
     const { words = wordsByCode[code] ?? '', cause, remedy } = value;
     // Omit a message text that consists only of placeholders such as `{reason}`, because it says nothing without their
     // values.
-    const shown = words.replaceAll(/\{\w+\}/g, '') === '' ? {} : { words: inCapitals(words) };
+    const shown = words.replaceAll(/\{\w+\}/g, '') === '' ? {} : { words: capitalisePlaceholders(words) };
     return { code, kind: kindOf(value), says: 'Cause', cause, remedy: inBothTools(remedy), ...shown };
   });
   return entries.toSorted(byCode);
 }
 
-const byCode = (one: { code: string }, other: { code: string }): number => (one.code < other.code ? -1 : 1);
+const byCode = (entry: { code: string }, other: { code: string }): number => (entry.code < other.code ? -1 : 1);
 
-function statusOf(exit: number | null): string {
+function describeExitStatus(exit: number | null): string {
   if (exit === null) return 'muster continues';
   return `exit status ${exit === exitStatus.sigterm ? `${exitStatus.sigint} or ${exitStatus.sigterm}` : exit}`;
 }
 
 /** Writes each placeholder in capitals, so that `{unit}` becomes UNIT. */
-function inCapitals(text: string): string {
+function capitalisePlaceholders(text: string): string {
   return text.replaceAll(/\{(\w+)\}/g, (_, name: string) => name.toUpperCase());
 }

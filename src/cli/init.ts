@@ -21,31 +21,31 @@ import { printFindings, throwInWords } from './change-installation.ts';
  * Writes a first muster.yaml from this node's configuration. It starts nothing, and replaces an edited file only with
  * `--force`.
  */
-export async function init(call: Call<VerbOptions<'init'>>): Promise<number> {
-  const { stdout, force, format, requireStorage = false } = call.options;
-  const file = call.givenFile ?? configPath;
-  if (!stdout && !call.givenFile && call.system.userId !== 0)
+export async function runInitCommand(context: Call<VerbOptions<'init'>>): Promise<number> {
+  const { stdout, force, format, requireStorage = false } = context.options;
+  const file = context.givenFile ?? configPath;
+  if (!stdout && !context.givenFile && context.system.userId !== 0)
     throw createNeedsRootError(`muster init writes ${file}`, 'muster init --stdout');
-  if (!stdout && !force && (await isEdited(call.host.files, file))) throw new UserError('file-exists', { file });
+  if (!stdout && !force && (await isEdited(context.host.files, file))) throw new UserError('file-exists', { file });
 
-  return call.interruptible(signal =>
-    call.withPortsToLook(async ports => {
-      const layout = await layoutOf(ports.files, call.system.program());
+  return context.interruptible(signal =>
+    context.withPortsToLook(async ports => {
+      const layout = await layoutOf(ports.files, context.system.program());
       const { text, taken, choice } = propose(await gather(ports, signal), layout.schema, { requireStorage });
       const sources = [{ file, text }];
       const { config, diagnostics } = readConfig(sources);
       if (diagnostics) throw new UserError('init-invalid', { problems: printDiagnostics(diagnostics, sources) });
 
       const findings = await checkStartersForInit(config, ports, signal);
-      taken.forEach(call.say);
+      taken.forEach(context.say);
       signal.throwIfAborted();
-      call.print({ schema: 'muster.init/1', file, taken, text, findings });
+      context.print({ schema: 'muster.init/1', file, taken, text, findings });
       if (!stdout) {
         await ports.files.write(file, text, 0o644).catch(throwInWords);
-        call.say(`wrote ${file}; add what only you know; then: muster plan`);
-      } else if (format === 'text') call.console.out(text);
-      choice.forEach(call.say);
-      printFindings(call, findings);
+        context.say(`wrote ${file}; add what only you know; then: muster plan`);
+      } else if (format === 'text') context.console.out(text);
+      choice.forEach(context.say);
+      printFindings(context, findings);
       return exitStatus.success;
     }),
   );

@@ -26,25 +26,25 @@ import { refreshInstalledDropIns } from './refresh.ts';
  * Makes muster start the cluster at boot. Starts and stops nothing. A package upgrade passes `--migrate`. `--refresh`
  * only rewrites the drop-ins that muster generates from muster.yaml, and also runs when pacemaker stops.
  */
-export function install(call: Call<VerbOptions<'install'>>): Promise<number> {
-  if (call.options.migrate) return migrateOffline(call);
-  if (call.options.refresh)
-    return call.withPortsToLook(ports =>
-      refreshInstalledDropIns(call, ports).then(() => exitStatus.success, throwInWords),
+export function runInstallCommand(context: Call<VerbOptions<'install'>>): Promise<number> {
+  if (context.options.migrate) return migrateOffline(context);
+  if (context.options.refresh)
+    return context.withPortsToLook(ports =>
+      refreshInstalledDropIns(context, ports).then(() => exitStatus.success, throwInWords),
     );
 
-  return changeInstallation(call, 'install', async (installing, ports) => {
-    const config = await configToInstall(call);
+  return changeInstallation(context, 'install', async (installing, ports) => {
+    const config = await loadConfigOrExample(context);
     const { signal } = new AbortController();
     // Search first, because afterwards nothing shows that the daemons ran while they were disabled.
     const others = await findOtherStarters(look(config, ports), { ...ports, signal });
     await installMuster(config, installing, others.starters.map(toSwitchOn));
     const findings = await describeOtherStarters(others, look(config, ports));
-    if (call.options.dryRun) return { exitCode: exitStatus.success, findings };
+    if (context.options.dryRun) return { exitCode: exitStatus.success, findings };
 
-    await keepFile(call);
+    await saveValidFile(context);
     await noteGoodStart(config, ports);
-    const nextBoot = await askNextBoot(call, config, { ports, signal, isThorough: true });
+    const nextBoot = await askNextBoot(context, config, { ports, signal, isThorough: true });
     // Succeed even if the node would not start after a reboot, because a system image is built without its storage.
     return { exitCode: exitStatus.success, nextBoot, findings, isDisabled: await isClusterDisabled(config, ports) };
   });
@@ -54,15 +54,15 @@ export function install(call: Call<VerbOptions<'install'>>): Promise<number> {
  * Adapts an existing installation to this version of muster. It uses neither systemd nor /proc, because a package may
  * be upgraded in a chroot.
  */
-async function migrateOffline(call: Call): Promise<number> {
-  const lock = await takeInstallLock(call.system);
+async function migrateOffline(context: Call): Promise<number> {
+  const lock = await takeInstallLock(context.system);
 
   try {
-    await migrate(await configToInstall(call), {
-      ...call.host,
-      say: inPastTense(line => call.console.out(`${line}\n`)),
+    await migrate(await loadConfigOrExample(context), {
+      ...context.host,
+      say: inPastTense(line => context.console.out(`${line}\n`)),
     });
-    await keepFile(call);
+    await saveValidFile(context);
     return exitStatus.success;
   } catch (error) {
     return throwInWords(error);
@@ -74,15 +74,19 @@ async function migrateOffline(call: Call): Promise<number> {
 /**
  * Reads muster.yaml, or the built-in default if there is none. Refuses an invalid file, because no boot could use it.
  */
-async function configToInstall(call: Call): Promise<Config> {
-  if ((await call.host.files.type(configPath)) !== undefined) return loadOrExplain(call);
-  const { config } = readConfig([{ file: configPath, text: example }], undefined, await surroundings(call.host.files));
+async function loadConfigOrExample(context: Call): Promise<Config> {
+  if ((await context.host.files.type(configPath)) !== undefined) return loadOrExplain(context);
+  const { config } = readConfig(
+    [{ file: configPath, text: example }],
+    undefined,
+    await surroundings(context.host.files),
+  );
   if (!config) throw new Error('the starter file is not valid');
   return config;
 }
 
 /** Saves a copy of a valid muster.yaml. A later boot uses the copy if an edit has made muster.yaml invalid. */
-async function keepFile(call: Call): Promise<void> {
-  const { config, sources } = await load(call);
-  if (config) await keepValid(sources, call.host.files).catch(logError);
+async function saveValidFile(context: Call): Promise<void> {
+  const { config, sources } = await load(context);
+  if (config) await keepValid(sources, context.host.files).catch(logError);
 }

@@ -19,27 +19,29 @@ import type { VerbOptions } from './verbs.ts';
  * for an error, and with `--strict` for a warning too. Only `--fix` changes anything: it rewrites the systemd drop-ins
  * that muster generates from muster.yaml.
  */
-export async function plan(call: Call<VerbOptions<'plan'>>): Promise<number> {
-  const { fix, strict } = call.options;
-  if (fix && call.system.userId !== 0)
+export async function runPlanCommand(context: Call<VerbOptions<'plan'>>): Promise<number> {
+  const { fix, strict } = context.options;
+  if (fix && context.system.userId !== 0)
     throw createNeedsRootError('muster plan --fix writes below /etc/systemd/system', 'muster plan');
-  const config = await loadOrExplain(call);
+  const config = await loadOrExplain(context);
 
-  return call.withPortsToLook(async ports => {
-    if (fix) await fixStopOrder(config, installContext(call.system, ports, inPastTense(call.say))).catch(throwInWords);
-    return call.interruptible(async signal => {
+  return context.withPortsToLook(async ports => {
+    if (fix)
+      await fixStopOrder(config, installContext(context.system, ports, inPastTense(context.say))).catch(throwInWords);
+    return context.interruptible(async signal => {
       const [{ findings: all, nextBoot }, timeouts] = await Promise.all([
-        checkEverything(call, config, { ports, signal }),
+        checkEverything(context, config, { ports, signal }),
         unitTimeouts(look(config, ports, { signal })).catch(logError),
       ]);
       signal.throwIfAborted();
 
       // The verdict shows its own reasons. An error stands below as well, because it decides the exit status.
       const found = all.filter(
-        one => one.severity === 'error' || !nextBoot?.reasons.some(({ message }) => message === one.message),
+        finding =>
+          finding.severity === 'error' || !nextBoot?.reasons.some(({ message }) => message === finding.message),
       );
       const ok = all.every(({ severity }) => severity === 'note' || (severity === 'warning' && !strict));
-      call.print(planRun(config, timeouts), {
+      context.print(planRun(config, timeouts), {
         text: (planned, style) => renderPlan(planned, found, style, nextBoot),
         json: planned => planDocument(planned, all, ok, nextBoot),
         dot: planned => planDot(planned, all),

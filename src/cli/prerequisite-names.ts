@@ -4,16 +4,18 @@ import { asNamed, createNameResolver, type Named } from '../config/names.ts';
 import type { ReportedPrerequisite } from '../report/report.ts';
 import { unknownNames } from './usage-errors.ts';
 
-/** Returns each name once, in the order of `words`. Throws if a word stands for no prerequisite. */
+/** Returns each name once, in the order of `namesOrUnits`. Throws if a word stands for no prerequisite. */
 export function resolveNames(
-  words: readonly string[],
-  among: readonly (Prerequisite | ReportedPrerequisite)[],
-  whose?: string,
+  namesOrUnits: readonly string[],
+  prerequisites: readonly (Prerequisite | ReportedPrerequisite)[],
+  sourceLabel?: string,
 ): string[] {
-  const resolve = createNameResolver(among.map(entry => ('spec' in entry ? asNamed(entry) : fromReport(entry))));
-  const unresolved = words.filter(word => resolve(word).length === 0);
-  expectNames(unresolved, among, whose);
-  return [...new Set(words.flatMap(resolve))];
+  const resolve = createNameResolver(
+    prerequisites.map(entry => ('spec' in entry ? asNamed(entry) : fromReport(entry))),
+  );
+  const unresolved = namesOrUnits.filter(word => resolve(word).length === 0);
+  expectNames(unresolved, prerequisites, sourceLabel);
+  return [...new Set(namesOrUnits.flatMap(resolve))];
 }
 
 /** The run may use another file than the saved one, or be of an earlier version. So only its report tells the unit. */
@@ -21,13 +23,17 @@ function fromReport({ name, text }: ReportedPrerequisite): Named {
   return { name, unit: /^unit ([^\s,]+)/.exec(text)?.[1] };
 }
 
-/** Throws if the user has typed a name that is not one of the prerequisites in `among`. */
-function expectNames(names: readonly string[], among: readonly { name: string }[], whose = 'the file'): void {
-  const known = among.map(({ name }) => name);
+/** Throws if the user has typed a name that is not one of the prerequisites in `prerequisites`. */
+function expectNames(
+  names: readonly string[],
+  prerequisites: readonly { name: string }[],
+  sourceLabel = 'the file',
+): void {
+  const known = prerequisites.map(({ name }) => name);
   const unknown = names.filter(name => !known.includes(name));
   if (unknown.length === 0) return;
 
   const isFile = unknown.some(name => /\.ya?ml$/i.test(name));
-  const otherwise = isFile ? 'a file follows --config' : `${whose} has: ${known.join(', ') || 'none'}`;
+  const otherwise = isFile ? 'a file follows --config' : `${sourceLabel} has: ${known.join(', ') || 'none'}`;
   throw unknownNames('prerequisite', unknown, known, otherwise);
 }

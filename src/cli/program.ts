@@ -14,47 +14,44 @@ import type { CommonOptions, OptionDefinition, VerbDefinition, VerbName } from '
 import { commonOptions, forTools, helpOption, verbs } from './verbs.ts';
 
 /** A function that implements one subcommand, such as `muster status`, and returns the exit status. */
-type Verb = (call: Call, args: readonly string[]) => number | Promise<number>;
+type Verb = (context: Call, args: readonly string[]) => number | Promise<number>;
 
-/**
- * Maps each verb to the module that exports a function of that name. Modules load on first use, so that `--help` is
- * quick.
- */
-const modules: { readonly [Name in VerbName]: () => Promise<Record<Name, Verb>> } = {
-  up: () => import('./up.ts'),
-  check: () => import('./check.ts'),
-  plan: () => import('./plan.ts'),
-  rehearse: () => import('./rehearse.ts'),
-  status: () => import('./status.ts'),
-  report: () => import('./report.ts'),
-  skip: () => import('./skip.ts'),
-  explain: () => import('./explain.ts'),
-  down: () => import('./down.ts'),
-  release: () => import('../control/release.ts'),
-  init: () => import('./init.ts'),
-  install: () => import('./install.ts'),
-  uninstall: () => import('./uninstall.ts'),
-  completion: () => import('./completion.ts'),
-  schema: () => import('./schema.ts'),
+/** A verb's module loads on first use, so that `--help` is quick. */
+const verbLoaders: Readonly<Record<VerbName, () => Promise<Verb>>> = {
+  up: async () => (await import('./up.ts')).runUpCommand,
+  check: async () => (await import('./check.ts')).runCheckCommand,
+  plan: async () => (await import('./plan.ts')).runPlanCommand,
+  rehearse: async () => (await import('./rehearse.ts')).runRehearseCommand,
+  status: async () => (await import('./status.ts')).runStatusCommand,
+  report: async () => (await import('./report.ts')).runReportCommand,
+  skip: async () => (await import('./skip.ts')).runSkipCommand,
+  explain: async () => (await import('./explain.ts')).runExplainCommand,
+  down: async () => (await import('./down.ts')).runDownCommand,
+  release: async () => (await import('../control/release.ts')).runReleaseCommand,
+  init: async () => (await import('./init.ts')).runInitCommand,
+  install: async () => (await import('./install.ts')).runInstallCommand,
+  uninstall: async () => (await import('./uninstall.ts')).runUninstallCommand,
+  completion: async () => (await import('./completion.ts')).runCompletionCommand,
+  schema: async () => (await import('./schema.ts')).runSchemaCommand,
 };
-
-async function loadVerb<Name extends VerbName>(name: Name): Promise<Record<Name, Verb>[Name]> {
-  return (await modules[name]())[name];
-}
 
 /** Imports the modules of all verbs, so that the V8 startup snapshot in the built executable contains them. */
 export async function loadVerbs(): Promise<void> {
-  await Promise.all(verbs.map(({ name }) => loadVerb(name)));
+  await Promise.all(verbs.map(({ name }) => verbLoaders[name]()));
 }
 
 /** Runs `argv` (without node and script) and returns the exit status. A user's mistake never makes it throw. */
-export async function runCli(argv: readonly string[], given: CliContext, version: string): Promise<number> {
-  if (argv[0] !== 'status' || !argv.includes('--check')) return runVerb(argv, given, version);
+export async function runCli(argv: readonly string[], processContext: CliContext, version: string): Promise<number> {
+  if (argv[0] !== 'status' || !argv.includes('--check')) return runVerb(argv, processContext, version);
 
   // `status --check` is a Nagios plugin, so report any error on stdout as UNKNOWN. Monitoring ignores stderr, and would
   // read the usage status 2 as CRITICAL.
   let problem = '';
-  const context = withConsole(given, { errIsJournal: false, errIsTerminal: false, err: text => (problem += text) });
+  const context = withConsole(processContext, {
+    errIsJournal: false,
+    errIsTerminal: false,
+    err: text => (problem += text),
+  });
   const exitCode = await runVerb(argv, context, version, Infinity).catch((error: unknown) => {
     problem = messageOf(error);
     return Infinity;
@@ -62,16 +59,21 @@ export async function runCli(argv: readonly string[], given: CliContext, version
   if (exitCode <= checkStatus.UNKNOWN) return exitCode;
 
   const { checkLine } = await import('../status/health.ts');
-  given.console.out(checkLine({ level: 'UNKNOWN', text: problem.trim() || 'interrupted' }));
+  processContext.console.out(checkLine({ level: 'UNKNOWN', text: problem.trim() || 'interrupted' }));
   return checkStatus.UNKNOWN;
 }
 
 /**
- * Parses the command line and runs its subcommand. If `refused` is given, it is the exit status for every UserError,
+ * Parses the command line and runs its subcommand. If `userErrorStatus` is given, it is the exit status for every UserError,
  * such as a wrong option, instead of that error's own status.
  */
-async function runVerb(argv: readonly string[], given: CliContext, version: string, refused?: number): Promise<number> {
-  const { console } = given;
+async function runVerb(
+  argv: readonly string[],
+  processContext: CliContext,
+  version: string,
+  userErrorStatus?: number,
+): Promise<number> {
+  const { console } = processContext;
   // Collect the codes of all printed messages, so that the output on a terminal can end with `more: muster explain
   // CODE`.
   const codes = new Set<string>();
@@ -80,12 +82,12 @@ async function runVerb(argv: readonly string[], given: CliContext, version: stri
       if (code in messages || code in problems) codes.add(code);
     console.err(text);
   };
-  const context = withConsole(given, { err });
+  const context = withConsole(processContext, { err });
 
   // `help chek` becomes `chek`, so that muster suggests `check`. commander would only show the general help.
   const [first, topic = '-'] = argv;
-  const isHelpOfNone = first === 'help' && !topic.startsWith('-') && !verbs.some(({ name }) => name === topic);
-  const words = isHelpOfNone ? argv.slice(1) : argv;
+  const isHelpForUnknownVerb = first === 'help' && !topic.startsWith('-') && !verbs.some(({ name }) => name === topic);
+  const words = isHelpForUnknownVerb ? argv.slice(1) : argv;
 
   let exitCode = 0;
   const program = createProgram(context, version, code => (exitCode = code), words);
@@ -94,11 +96,11 @@ async function runVerb(argv: readonly string[], given: CliContext, version: stri
     await program.parseAsync(words, { from: 'user' });
   } catch (error) {
     // commander throws after it has shown the help or the version.
-    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : (refused ?? exitStatus.usage);
+    if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : (userErrorStatus ?? exitStatus.usage);
     if (!(error instanceof UserError)) throw error;
     printErrorText(context.console, `muster: ${error.code}: ${error.message}`);
-    if (error instanceof CommandLineError) return refused ?? exitStatus.usage;
-    exitCode = refused ?? error.exitCode;
+    if (error instanceof CommandLineError) return userErrorStatus ?? exitStatus.usage;
+    exitCode = userErrorStatus ?? error.exitCode;
   }
 
   const quiet = program.commands.some(verb => verb.opts<CommonOptions>().quiet);
@@ -113,7 +115,7 @@ async function runVerb(argv: readonly string[], given: CliContext, version: stri
 export function createProgram(
   context: CliContext,
   version: string,
-  done: (exitCode: number) => void,
+  onExit: (exitCode: number) => void,
   argv?: readonly string[],
 ): Command {
   const { console } = context;
@@ -126,7 +128,7 @@ export function createProgram(
     )
     .version(version, '-V, --version', 'print the version')
     .helpOption('-h, --help', 'show this help; for a verb: muster VERB --help')
-    .addHelpText('after', () => afterHelp(columns()))
+    .addHelpText('after', () => renderHelpFooter(columns()))
     .configureOutput({ writeOut: console.out, writeErr: console.err, outputError: () => undefined })
     .configureOutput({ getOutHelpWidth: columns, getErrHelpWidth: columns })
     .commandsGroup(forTools)
@@ -136,19 +138,19 @@ export function createProgram(
 
   for (const verb of verbs) {
     const command = program.command(verb.name).description(verb.description).helpGroup(verb.group);
-    if ('argument' in verb) command.addArgument(argumentOf(verb.name, verb.argument));
+    if ('argument' in verb) command.addArgument(createArgument(verb.name, verb.argument));
     if (argv && !argv.includes(verb.name)) continue;
 
     throwOnExit(command, argv);
     const ofAllVerbs = 'Options of all verbs:';
-    for (const option of verb.options) command.addOption(optionOf(option));
-    for (const option of commonOptions(verb)) command.addOption(optionOf(option).helpGroup(ofAllVerbs));
+    for (const option of verb.options) command.addOption(createOption(option));
+    for (const option of commonOptions(verb)) command.addOption(createOption(option).helpGroup(ofAllVerbs));
     command
-      .addHelpOption(optionOf(helpOption).helpGroup(ofAllVerbs))
-      .addHelpText('after', `\nExamples:\n${commandLines(verb.examples)}`)
+      .addHelpOption(createOption(helpOption).helpGroup(ofAllVerbs))
+      .addHelpText('after', `\nExamples:\n${renderExamples(verb.examples)}`)
       .action(async () => {
-        const run = await loadVerb(verb.name);
-        done(await run(new Call(context, command.opts<CommonOptions>()), command.args));
+        const run = await verbLoaders[verb.name]();
+        onExit(await run(new Call(context, command.opts<CommonOptions>()), command.args));
       });
   }
   return program;
@@ -162,30 +164,30 @@ function throwOnExit(command: Command, argv: readonly string[] = []): void {
   });
 }
 
-function argumentOf(
+function createArgument(
   verb: VerbName,
-  { form, description, choices, default: usual }: Required<VerbDefinition>['argument'],
+  { form, description, choices, default: defaultValue }: Required<VerbDefinition>['argument'],
 ): Argument {
-  const argument = new Argument(form, description).default(usual);
+  const argument = new Argument(form, description).default(defaultValue);
   return choices ? argument.choices(choices).argParser(createChoiceParser(`muster ${verb}`, choices)) : argument;
 }
 
-function optionOf({
+function createOption({
   flags,
   description,
   choices,
-  default: usual,
+  default: defaultValue,
   repeatable,
   hidden = false,
 }: OptionDefinition): Option {
-  const option = new Option(flags, description).hideHelp(hidden).default(usual);
+  const option = new Option(flags, description).hideHelp(hidden).default(defaultValue);
   if (repeatable) option.argParser((value: string, before?: readonly string[]) => [...(before ?? []), value]);
   return choices ? option.choices(choices).argParser(createChoiceParser(`--${option.name()}`, choices)) : option;
 }
 
 /** Returns the part of `--help` below the options. */
-function afterHelp(columns: number): string {
-  const firstSteps = commandLines({
+function renderHelpFooter(columns: number): string {
+  const firstSteps = renderExamples({
     'muster init': "write a first file from this node's configuration",
     'muster plan': 'show the start order and any problems',
     'muster check': 'test every prerequisite now',
@@ -196,7 +198,7 @@ function afterHelp(columns: number): string {
   return `\nFirst steps:\n${firstSteps}\n\nExit status:\n${statuses.join('\n')}`;
 }
 
-function commandLines(examples: VerbDefinition['examples']): string {
+function renderExamples(examples: VerbDefinition['examples']): string {
   const commands = Object.entries(examples);
   const width = Math.max(...commands.map(([command, what]) => (what === '' ? 0 : command.length)));
   return commands.map(([command, what]) => `  ${command.padEnd(width)}  ${what}`.trimEnd()).join('\n');

@@ -17,12 +17,12 @@ export interface ProgressOutput {
 
 /**
  * Shows the progress of a run on stderr. A terminal gets a display that is redrawn in place; the journal, a pipe or a
- * file gets lines. `earlier` is the report of the previous run, whose facts the journal has already.
+ * file gets lines. `previousReport` is the report of the previous run, whose facts the journal has already.
  */
-export function startProgress(call: Call, earlier?: Report): ProgressOutput {
-  const progress = startDisplay(call, earlier);
-  const { errIsJournal } = call.console;
-  const { format, verbose } = call.options;
+export function startProgress(context: Call, previousReport?: Report): ProgressOutput {
+  const progress = startDisplay(context, previousReport);
+  const { errIsJournal } = context.console;
+  const { format, verbose } = context.options;
   if (errIsJournal || verbose || format !== 'text') return progress;
   return { ...progress, sink: withoutRepeatedHold(progress.sink) };
 }
@@ -35,26 +35,26 @@ function withoutRepeatedHold(sink: EventSink): EventSink {
   };
 }
 
-function startDisplay(call: Call, earlier: Report | undefined): ProgressOutput {
-  const { console, options } = call;
+function startDisplay(context: Call, previousReport: Report | undefined): ProgressOutput {
+  const { console, options } = context;
   const { err, errIsJournal, errIsTerminal } = console;
 
   // Do not redraw in place with `--verbose`, because its JSON lines would garble the display.
-  if (!options.verbose && !options.quiet && !errIsJournal && call.canRedraw(errIsTerminal)) {
-    const style = () => ({ ...call.styleOn(true), rows: console.rows() });
-    return startLive({ screen: openScreen(err), write: err, style, clock: call.host.clock });
+  if (!options.verbose && !options.quiet && !errIsJournal && context.canRedraw(errIsTerminal)) {
+    const style = () => ({ ...context.styleOn(true), rows: console.rows() });
+    return startLive({ screen: openScreen(err), write: err, style, clock: context.host.clock });
   }
 
   const write = (lines: readonly string[]) => {
     const shown = options.quiet ? [] : lines.flatMap(line => fitted(line, console));
     if (shown.length > 0) err(`${shown.join('\n')}\n`);
   };
-  const journal = errIsJournal ? new Journal({ write, clock: call.host.clock, earlier }) : undefined;
-  const linesOf = createProgressLines({ utf8: call.style.utf8 });
+  const journal = errIsJournal ? new Journal({ write, clock: context.host.clock, earlier: previousReport }) : undefined;
+  const formatEvent = createProgressLines({ utf8: context.style.utf8 });
   const sink: EventSink = event => {
     if (options.verbose) err(`${JSON.stringify(event)}\n`);
     if (journal) journal.sink(event);
-    else write(linesOf(event));
+    else write(formatEvent(event));
   };
   return { sink, err, close: () => Promise.resolve(journal?.close()) };
 }

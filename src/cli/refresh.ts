@@ -15,20 +15,20 @@ import { installContext } from './change-installation.ts';
  * Regenerates muster's systemd drop-ins from muster.yaml, or from its last valid copy if it is invalid. Throws
  * InstallError.
  */
-export async function refreshInstalledDropIns(call: Call, ports: Ports): Promise<void> {
-  if (!call.usesBootFile || !(await hasDropIns(ports.files))) return;
-  const config = (await load(call)).config ?? (await readLastValid(ports.files));
-  if (config) await refreshDropIns(config, installContext(call.system, ports, inPastTense(call.say)));
+export async function refreshInstalledDropIns(context: Call, ports: Ports): Promise<void> {
+  if (!context.usesBootFile || !(await hasDropIns(ports.files))) return;
+  const config = (await load(context)).config ?? (await readLastValid(ports.files));
+  if (config) await refreshDropIns(config, installContext(context.system, ports, inPastTense(context.say)));
 }
 
 /**
  * Regenerates muster's systemd drop-ins, because muster.yaml may have changed while the run waited. A failure only
  * prints a notice.
  */
-export async function refreshAfterRun(call: Call, ports: Ports): Promise<void> {
-  const refreshing = refreshInstalledDropIns(call, ports).then(() => undefined, messageOf);
-  const failure = await call.within(diskLimit, refreshing);
+export async function refreshAfterRun(context: Call, ports: Ports): Promise<void> {
+  const refreshing = refreshInstalledDropIns(context, ports).then(() => undefined, messageOf);
+  const failure = await context.within(diskLimit, refreshing);
   if (failure === undefined) return;
   const reason = failure === timedOut ? `that did not end within ${formatDuration(diskLimit)}` : failure;
-  call.notice('drop-ins-unwritten', { reason });
+  context.notice('drop-ins-unwritten', { reason });
 }

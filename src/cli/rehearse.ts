@@ -28,29 +28,32 @@ type RehearseOptions = VerbOptions<'rehearse'>;
 const flapPeriod = '2s';
 
 /** Runs `up` on a simulated node in virtual time, with the same report and exit status. Needs no root or systemd. */
-export async function rehearse(call: Call<RehearseOptions>): Promise<number> {
-  const { options } = call;
+export async function runRehearseCommand(context: Call<RehearseOptions>): Promise<number> {
+  const { options } = context;
   // Accept a muster.yaml that other users can write, because a simulation runs none of its commands.
-  const config = await loadOrExplain(call, { trusting: true });
+  const config = await loadOrExplain(context, { trusting: true });
   if (options.explore !== undefined) refuseBesideExplore(options);
 
-  const base = options.scenario === undefined ? fairWeather : await loadScenario(call, options.scenario, config);
-  const scenario = withFlags(base, config, options);
-  const { host, version } = call.system.identity();
-  const settings = { host, version, startedAt: call.host.clock.wallTime() };
+  const base = options.scenario === undefined ? fairWeather : await loadScenario(context, options.scenario, config);
+  const scenario = applyOptions(base, config, options);
+  const { host, version } = context.system.identity();
+  const settings = { host, version, startedAt: context.host.clock.wallTime() };
 
   if (options.explore !== undefined) {
-    const request = { count: wholeNumber('--explore', options.explore, 100_000, 1), seed: scenario.seed };
-    call.print(await explore(config, request, settings), { text: endingsAsText, json: endingsAsDocument });
+    const request = { count: parseWholeNumber('--explore', options.explore, 100_000, 1), seed: scenario.seed };
+    context.print(await explore(config, request, settings), {
+      text: renderExploration,
+      json: buildExplorationDocument,
+    });
     return exitStatus.success;
   }
 
   // Print progress as plain lines without redrawing, because a simulated run ends at once.
   const quiet = options.quiet === true || options.format !== 'text';
-  const progress = startProgress(new Call(call, { ...options, plain: true, ...(quiet && { quiet }) }));
+  const progress = startProgress(new Call(context, { ...options, plain: true, ...(quiet && { quiet }) }));
   const { report, exitCode } = await play(config, scenario, { ...settings, sinks: [progress.sink] });
   await progress.close();
-  call.print(report, { text: renderText, json: renderJson, svg: renderSvg, html: renderHtml });
+  context.print(report, { text: renderText, json: renderJson, svg: renderSvg, html: renderHtml });
   return exitCode;
 }
 
@@ -61,16 +64,16 @@ function refuseBesideExplore(options: RehearseOptions): void {
   if (format === 'svg' || format === 'html') throw wrongValue('--format', 'text or json with --explore', format);
 }
 
-async function loadScenario(call: Call, path: string, config: Config): Promise<Scenario> {
-  const file = call.system.absolute(path);
-  const text = await call.host.files.read(file).catch((error: unknown) => {
+async function loadScenario(context: Call, path: string, config: Config): Promise<Scenario> {
+  const file = context.system.absolute(path);
+  const text = await context.host.files.read(file).catch((error: unknown) => {
     throw new UserError('scenario-unreadable', { file, reason: messageOf(error) });
   });
   if (text === undefined) throw new UserError('scenario-unreadable', { file, reason: 'there is no such file' });
 
   const { scenario, diagnostics } = readScenario({ file, text }, config);
   if (scenario) return scenario;
-  call.complain(printDiagnostics(diagnostics, [{ file, text }]));
+  context.complain(printDiagnostics(diagnostics, [{ file, text }]));
   throw new UserError('scenario-invalid', { problems: count(diagnostics.length, 'problem') });
 }
 
@@ -78,7 +81,7 @@ async function loadScenario(call: Call, path: string, config: Config): Promise<S
  * Merges `--delay`, `--fail` and similar options into the scenario to simulate. They override what the `--scenario`
  * file says.
  */
-function withFlags(base: Scenario, config: Config, options: RehearseOptions): Scenario {
+function applyOptions(base: Scenario, config: Config, options: RehearseOptions): Scenario {
   const scenario = { ...base, prerequisites: new Map(base.prerequisites), services: new Map(base.services) };
   const optionByName = new Map<string, string>();
   // Refuse two options for the same prerequisite or service, because one of them would have no effect.
@@ -88,7 +91,7 @@ function withFlags(base: Scenario, config: Config, options: RehearseOptions): Sc
     optionByName.set(name, option);
   };
 
-  for (const { option, name, course } of coursesIn(options)) {
+  for (const { option, name, course } of parseTimelines(options)) {
     if (name === '') refuse(option, 'the name of a prerequisite', name);
     for (const resolved of resolveNames([name], config.prerequisites)) {
       expectOnce(option, resolved);
@@ -96,15 +99,15 @@ function withFlags(base: Scenario, config: Config, options: RehearseOptions): Sc
     }
   }
 
-  for (const given of options.fail ?? []) {
-    const [unit, times] = splitUnit(given, config);
+  for (const value of options.fail ?? []) {
+    const [unit, times] = splitUnit(value, config);
     expectOnce('--fail', unit);
-    const fails = times === undefined ? Infinity : wholeNumber('--fail', times, 1000);
+    const fails = times === undefined ? Infinity : parseWholeNumber('--fail', times, 1000);
     scenario.services.set(unit, { ...(base.services.get(unit) ?? usualService), fails });
   }
 
-  if (options.shutdownAt !== undefined) scenario.shutdownAt = time('--shutdown-at', options.shutdownAt, '40s');
-  if (options.seed !== undefined) scenario.seed = wholeNumber('--seed', options.seed, 4_294_967_295);
+  if (options.shutdownAt !== undefined) scenario.shutdownAt = parseTime('--shutdown-at', options.shutdownAt, '40s');
+  if (options.seed !== undefined) scenario.seed = parseWholeNumber('--seed', options.seed, 4_294_967_295);
   return scenario;
 }
 
@@ -112,17 +115,17 @@ function withFlags(base: Scenario, config: Config, options: RehearseOptions): Sc
  * Yields when each prerequisite named by `--delay`, `--never` or `--flap` is met in the simulation. It parses lazily,
  * so the first mistake is reported first.
  */
-function* coursesIn(options: RehearseOptions): Generator<{ option: string; name: string; course: Course }> {
-  for (const given of options.delay ?? []) {
-    const [name, text = ''] = splitAt(given, given.indexOf('='));
-    yield { option: '--delay', name, course: [{ at: time('--delay', text, `${name || 'NAME'}=30s`), met: true }] };
+function* parseTimelines(options: RehearseOptions): Generator<{ option: string; name: string; course: Course }> {
+  for (const value of options.delay ?? []) {
+    const [name, text = ''] = splitAt(value, value.indexOf('='));
+    yield { option: '--delay', name, course: [{ at: parseTime('--delay', text, `${name || 'NAME'}=30s`), met: true }] };
   }
 
   for (const name of options.never ?? []) yield { option: '--never', name, course: never };
 
-  for (const given of options.flap ?? []) {
-    const [name, text = flapPeriod] = splitAt(given, given.indexOf('='));
-    const period = time('--flap', text, `${name}=2s`);
+  for (const value of options.flap ?? []) {
+    const [name, text = flapPeriod] = splitAt(value, value.indexOf('='));
+    const period = parseTime('--flap', text, `${name}=2s`);
     yield { option: '--flap', name, course: period > 0 ? flapping(period) : refuse('--flap', 'a time above 0', text) };
   }
 }
@@ -142,13 +145,13 @@ function splitUnit(text: string, { services }: Config): [unit: string, times: st
   throw unknownNames('service', [name], known, `the file has: ${known.join(', ') || 'none'}`);
 }
 
-function time(option: string, text: string, example: string): Milliseconds {
+function parseTime(option: string, text: string, example: string): Milliseconds {
   const parsed = parseDuration(text) ?? refuse(option, `a time with its unit, as in ${example}`, text);
   if (parsed > longestDuration) refuse(option, `a time of at most ${formatDuration(longestDuration)}`, text);
   return parsed;
 }
 
-function wholeNumber(option: string, text: string, most: number, least = 0): number {
+function parseWholeNumber(option: string, text: string, most: number, least = 0): number {
   const number = /^\d{1,10}$/.test(text) ? Number(text) : NaN;
   return number >= least && number <= most ? number : refuse(option, `a whole number from ${least} to ${most}`, text);
 }
@@ -157,12 +160,12 @@ function refuse(option: string, needs: string, text: string): never {
   throw wrongValue(option, needs, text === '' ? 'nothing' : quote(text));
 }
 
-function endingsAsDocument({ runs, endings, longest }: Exploration): object {
+function buildExplorationDocument({ runs, endings, longest }: Exploration): object {
   return {
     schema: 'muster.exploration/1',
     runs,
     longest: longest && { durationMs: longest.durationMs, scenario: writeScenario(longest.scenario) },
-    endings: endings.map(each => ({ ...each, scenario: writeScenario(each.scenario) })),
+    endings: endings.map(ending => ({ ...ending, scenario: writeScenario(ending.scenario) })),
   };
 }
 
@@ -170,7 +173,7 @@ function endingsAsDocument({ runs, endings, longest }: Exploration): object {
  * Renders the outcomes that `muster rehearse --explore` has found. Each comes with a scenario that the user can copy
  * into a file for `--scenario`.
  */
-function endingsAsText({ runs, endings, longest }: Exploration, { columns }: CallStyle): string {
+function renderExploration({ runs, endings, longest }: Exploration, { columns }: CallStyle): string {
   const indent = (scenario: Scenario) => writeScenario(scenario).replaceAll(/^(?=.)/gm, '    ');
   const blocks = endings.map(
     ({ outcome, exitCode, reason, count, scenario }) =>

@@ -36,15 +36,16 @@ import type { VerbOptions } from './verbs.ts';
  * `--compare` takes a boot or `all`; without a value it is true,
  * which means the previous boot.
  */
-type ReportCall = Call<VerbOptions<'report'>>;
+type ReportContext = Call<VerbOptions<'report'>>;
 
 /** Shows one run, lists all kept runs, or compares one with others. */
-export async function report(call: ReportCall): Promise<number> {
-  expectCompatibleOptions(call.options);
+export async function runReportCommand(context: ReportContext): Promise<number> {
+  expectCompatibleOptions(context.options);
 
-  const live = await readLiveRun(call);
-  if (live?.running && asksForPresent(call.options)) showReport(call, advanced(live.report, live.running.sinceWritten));
-  else showKept(call, await readKept(call, live));
+  const live = await readLiveRun(context);
+  if (live?.running && wantsRunInProgress(context.options))
+    showReport(context, advanced(live.report, live.running.sinceWritten));
+  else showSavedRuns(context, await readSavedRuns(context, live));
   return exitStatus.success;
 }
 
@@ -60,45 +61,46 @@ function expectCompatibleOptions(options: VerbOptions<'report'>): void {
  * True if `muster report` should show the run in progress, if there is one. That requires a format for people, and none
  * of `--boot`, `--run`, `--list` and `--compare`.
  */
-function asksForPresent(options: VerbOptions<'report'>): boolean {
+function wantsRunInProgress(options: VerbOptions<'report'>): boolean {
   const { boot, run, list, compare: against } = options;
   return boot === undefined && run === undefined && !list && against === undefined && isForPeople(options);
 }
 
-function showKept(call: ReportCall, boots: Boots): void {
-  const { boot: which, list, compare: against } = call.options;
-  if (!boots[0]) throw new UserError('no-report', { folder: call.history.folder });
+function showSavedRuns(context: ReportContext, boots: Boots): void {
+  const { boot: which, list, compare: against } = context.options;
+  if (!boots[0]) throw new UserError('no-report', { folder: context.history.folder });
   const boot = which === undefined ? boots[0] : chooseBoot(boots, which);
 
   if (list) {
-    const runs = (which === undefined ? boots : [boot]).flatMap(one => runsOf(one).reverse());
-    call.print(runs, { text: renderRuns, json: runsDocument });
+    const runs = (which === undefined ? boots : [boot]).flatMap(listed => runsOf(listed).reverse());
+    context.print(runs, { text: renderRuns, json: runsDocument });
   } else if (against === undefined) {
-    showRun(call, boot);
+    showRun(context, boot);
   } else {
-    showComparison(call, boots, boot, against);
+    showComparison(context, boots, boot, against);
   }
 }
 
 /** People compare whole boots, unless they name a run. The JSON compares runs, and has the whole boots beside that. */
-function showComparison(call: ReportCall, boots: Boots, boot: KeptBoot, against: string | true): void {
-  const { run } = call.options;
+function showComparison(context: ReportContext, boots: Boots, boot: KeptBoot, against: string | true): void {
+  const { run } = context.options;
   const ofRuns = () => comparisonOf(boots, boot, run, against);
   const whole = boots.map(asWhole);
   const shown = run === undefined ? comparisonOf(whole, whole[boots.indexOf(boot)] ?? boot, run, against) : ofRuns();
   const json = () => comparisonDocument(ofRuns(), run === undefined ? shown : undefined);
-  call.print(shown, { text: renderComparison, json });
+  context.print(shown, { text: renderComparison, json });
 }
 
-function showRun(call: ReportCall, boot: KeptBoot): void {
-  const { options } = call;
+function showRun(context: ReportContext, boot: KeptBoot): void {
+  const { options } = context;
   const asked = chooseRun(boot, options.run);
-  const { report, number } = options.run === undefined && isForPeople(call.options) ? realStart(boot, asked) : asked;
+  const { report, number } = options.run === undefined && isForPeople(context.options) ? realStart(boot, asked) : asked;
 
   if (options.boot === undefined && boot.offset !== 0)
-    sayAbove(call, 'report-earlier-boot', { boot: `boot ${boot.offset}` });
-  if (number !== asked.number) sayAbove(call, 'report-of-start', { shown: String(number), last: String(asked.number) });
-  showReport(call, report, boot.offset === 0);
+    printNoteAbove(context, 'report-earlier-boot', { boot: `boot ${boot.offset}` });
+  if (number !== asked.number)
+    printNoteAbove(context, 'report-of-start', { shown: String(number), last: String(asked.number) });
+  showReport(context, report, boot.offset === 0);
 }
 
 /**
@@ -113,44 +115,45 @@ function isForPeople(options: VerbOptions<'report'>): boolean {
  * Prints a note above the report, to warn that it shows an earlier boot or run than the reader expects. For formats
  * other than text, the note goes to stderr.
  */
-function sayAbove(call: Call, ...message: Message): void {
-  const { format, quiet } = call.options;
-  if (format !== 'text') call.notice(...message);
-  else if (!quiet) call.console.out(`${foldLine(`NOTE: ${wordsOf(...message)}`, call.style.columns).join('\n')}\n\n`);
+function printNoteAbove(context: Call, ...message: Message): void {
+  const { format, quiet } = context.options;
+  if (format !== 'text') context.notice(...message);
+  else if (!quiet)
+    context.console.out(`${foldLine(`NOTE: ${wordsOf(...message)}`, context.style.columns).join('\n')}\n\n`);
 }
 
-function showReport(call: ReportCall, report: Report, isOfThisBoot = true): void {
+function showReport(context: ReportContext, report: Report, isOfThisBoot = true): void {
   // The system clock may have been set since the run began, so the Prometheus metrics get a corrected start time. An
   // alert in docs/report.md compares that time with the kernel's boot time, which moves with the clock.
-  const prometheus = () => renderPrometheus(isOfThisBoot ? startedByToday(report, call.host.clock) : report);
-  const shown = isForPeople(call.options) && call.options.run === undefined ? wholeBoot(report) : report;
+  const prometheus = () => renderPrometheus(isOfThisBoot ? startedByToday(report, context.host.clock) : report);
+  const shown = isForPeople(context.options) && context.options.run === undefined ? wholeBoot(report) : report;
   const pictures = { svg: renderSvg, html: renderHtml };
-  call.print(shown, { text: renderText, json: renderJson, junit: renderJunit, prometheus, ...pictures });
+  context.print(shown, { text: renderText, json: renderJson, junit: renderJunit, prometheus, ...pictures });
 }
 
 /**
  * Returns the reports of all finished runs, including the latest even if saving it failed. Prints a notice if a newer
  * run has not finished.
  */
-async function readKept(call: Call, live: LiveRun | undefined): Promise<Boots> {
-  const { history, system } = call;
-  const isFile = (await call.host.files.type(history.folder).catch(logError)) === 'file';
+async function readSavedRuns(context: Call, live: LiveRun | undefined): Promise<Boots> {
+  const { history, system } = context;
+  const isFile = (await context.host.files.type(history.folder).catch(logError)) === 'file';
   const unreadable = isFile
     ? 'it is not a folder'
-    : await call.host.files.list(history.folder).then(() => undefined, messageOf);
+    : await context.host.files.list(history.folder).then(() => undefined, messageOf);
 
   const records = unreadable === undefined ? await readBoots(history) : [];
   const withLive = live?.report.outcome ? addIfNotKept(records, live.report) : records;
 
   if (live?.report.outcome === null) {
     const what = live.running ? 'is still in progress' : 'was killed before it ended';
-    call.notice('report-older', { begun: formatMoment(live.report.startedAt), what });
+    context.notice('report-older', { begun: formatMoment(live.report.startedAt), what });
   }
 
   if (unreadable !== undefined) {
     const facts = { folder: history.folder, reason: `${unreadable}${system.userId === 0 ? '' : '; try as root'}` };
     if (withLive.length === 0) throw new UserError('reports-unreadable', facts);
-    call.notice('reports-unreadable', facts);
+    context.notice('reports-unreadable', facts);
   }
   return numberBoots(withLive, system.identity().bootId);
 }

@@ -31,28 +31,30 @@ export class RunOutputs {
   readonly #outputs: readonly { readonly sink: EventSink; close(): Promise<void> }[];
 
   constructor(
-    call: Pick<Call<{ dryRun?: true }>, 'system' | 'options' | 'notice' | 'runtime' | 'atBoot'>,
+    context: Pick<Call<{ dryRun?: true }>, 'system' | 'options' | 'notice' | 'runtime' | 'atBoot'>,
     config: Config,
     ports: Ports,
     progress: ProgressOutput,
   ) {
-    const { system, options, notice } = call;
+    const { system, options, notice } = context;
     // Computes how long the run can last at most. The deadline is a parameter, because a reload of muster.yaml can
     // change it during the run.
-    const longest = (deadline: Milliseconds) => planRun({ ...config, deadline }, this.#unitTimeouts).longest.total;
+    const computeLongestRun = (deadline: Milliseconds) =>
+      planRun({ ...config, deadline }, this.#unitTimeouts).longest.total;
     // The notifier updates the status line of `systemctl status`, and tells systemd that muster is alive.
-    const notifier = system.notify && createStatusNotifier({ notify: system.notify, clock: ports.clock, longest });
+    const notifier =
+      system.notify && createStatusNotifier({ notify: system.notify, clock: ports.clock, longest: computeLongestRun });
 
     const { pid } = system.identity();
     // The state file shows this run to `muster status`. A failure to write it, or the saved report, does not fail the
     // run.
-    const stateFile = options.dryRun ? undefined : createStateFile({ ...ports, folder: call.runtime, pid, notice });
-    const absence = call.atBoot && !options.dryRun ? followAbsence(unitsOf(config), ports) : undefined;
+    const stateFile = options.dryRun ? undefined : createStateFile({ ...ports, folder: context.runtime, pid, notice });
+    const absence = context.atBoot && !options.dryRun ? followAbsence(unitsOf(config), ports) : undefined;
 
-    const fold: EventSink = event => (this.state = apply(this.state, event));
+    const updateState: EventSink = event => (this.state = apply(this.state, event));
     this.hasStatusLine = notifier !== undefined;
     this.#outputs = [progress, notifier, stateFile, absence].filter(output => output !== undefined);
-    this.sinks = [fold, ...this.#outputs.map(({ sink }) => sink)];
+    this.sinks = [updateState, ...this.#outputs.map(({ sink }) => sink)];
   }
 
   async loadUnitTimeouts(node: NodeFacts): Promise<void> {

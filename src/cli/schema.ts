@@ -6,7 +6,7 @@ import type { Call } from './call.ts';
  * Prints the JSON Schema of muster.yaml, or of a scenario file for `muster rehearse`, so that editors can validate
  * them.
  */
-export function schema({ console }: Call, [of = 'file']: readonly string[]): number {
-  console.out(of === 'file' ? schemas.file : schemas.scenario);
+export function runSchemaCommand({ console }: Call, [subject = 'file']: readonly string[]): number {
+  console.out(subject === 'file' ? schemas.file : schemas.scenario);
   return exitStatus.success;
 }

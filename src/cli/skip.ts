@@ -9,25 +9,26 @@ import { resolveNames } from './prerequisite-names.ts';
 import { createNeedsRootError } from './usage-errors.ts';
 
 /** Makes the current run stop waiting for these prerequisites, and waits until it has done so. */
-export async function skip(call: Call, words: readonly string[]): Promise<number> {
+export async function runSkipCommand(context: Call, namesOrUnits: readonly string[]): Promise<number> {
   const what = 'muster skip changes what the current run waits for';
-  if (!call.isPrivileged) throw createNeedsRootError(what, 'muster status');
+  if (!context.isPrivileged) throw createNeedsRootError(what, 'muster status');
 
-  const { report: before, key } = await findCurrentRun(call);
-  const names = resolveNames(words, before.prerequisites, 'the current run');
-  const asked = chooseSkips(call, before, names);
+  const { report: before, key } = await findCurrentRun(context);
+  const names = resolveNames(namesOrUnits, before.prerequisites, 'the current run');
+  const asked = chooseSkips(context, before, names);
 
-  return call.interruptible(async signal => {
-    const after = asked.length > 0 ? await requestSkips(call, asked, key, signal) : before;
+  return context.interruptible(async signal => {
+    const after = asked.length > 0 ? await requestSkips(context, asked, key, signal) : before;
     const skipped = after.prerequisites.filter(({ name, state }) => asked.includes(name) && state === 'skipped');
     const now = describeRun(after);
-    const text = () => printableLines([...skipped.map(one => skippedText(one, after)), now, ''].join('\n'));
-    call.print({ schema: 'muster.skip/1', skipped: skipped.map(({ name }) => name), now }, { text });
+    const text = () =>
+      printableLines([...skipped.map(prerequisite => describeSkipped(prerequisite, after)), now, ''].join('\n'));
+    context.print({ schema: 'muster.skip/1', skipped: skipped.map(({ name }) => name), now }, { text });
     return exitStatus.success;
   });
 }
 
-function skippedText(skipped: ReportedPrerequisite, { findings }: Report): string {
+function describeSkipped(skipped: ReportedPrerequisite, { findings }: Report): string {
   const { name, required, requiredBy } = skipped;
   if (isIndispensable(skipped, findings))
     return `skipped ${name}, but the daemons need it themselves, so expect their start to fail or hang`;

@@ -12,16 +12,16 @@ import type { Call } from './call.ts';
 import { watchStatus } from './watch-status.ts';
 import type { VerbOptions } from './verbs.ts';
 
-type StatusCall = Call<VerbOptions<'status'>>;
+type StatusContext = Call<VerbOptions<'status'>>;
 
 /** Shows the current or last run and the services, or all nodes of the cluster. Without root it may see less. */
-export async function status(call: StatusCall): Promise<number> {
-  const { cluster, watch } = call.options;
-  expectCompatibleOptions(call.options);
+export async function runStatusCommand(context: StatusContext): Promise<number> {
+  const { cluster, watch } = context.options;
+  expectCompatibleOptions(context.options);
 
-  const exitCode = await call.interruptible(signal => {
-    if (cluster) return showCluster(call, signal);
-    return watch ? watchStatus(call, signal) : showNode(call, signal);
+  const exitCode = await context.interruptible(signal => {
+    if (cluster) return showCluster(context, signal);
+    return watch ? watchStatus(context, signal) : showNode(context, signal);
   });
 
   // `--watch` exits with 0 after Ctrl-C, because that is the normal way to stop watching.
@@ -42,12 +42,12 @@ function expectCompatibleOptions(options: VerbOptions<'status'>): void {
   if (watch && quiet) throw misplaced('--quiet', 'muster status --watch only shows something');
 }
 
-async function showNode(call: StatusCall, signal: AbortSignal): Promise<number> {
-  const { check, format } = call.options;
-  const view = await inspectNode(call, signal, { isBrief: isForMonitoring(call.options) && format !== 'json' });
+async function showNode(context: StatusContext, signal: AbortSignal): Promise<number> {
+  const { check, format } = context.options;
+  const view = await inspectNode(context, signal, { isBrief: isForMonitoring(context.options) && format !== 'json' });
 
   const text = check ? () => checkLine(healthOf(view)) : renderStatus;
-  call.print(view, { text, json: statusDocument, prometheus: renderStatusMetrics });
+  context.print(view, { text, json: statusDocument, prometheus: renderStatusMetrics });
 
   if (check) return checkStatus[healthOf(view).level];
   // `--format prometheus` exits with 0 even if systemd does not answer, so that metrics with the state "unknown"
@@ -56,16 +56,16 @@ async function showNode(call: StatusCall, signal: AbortSignal): Promise<number> 
 }
 
 /** Shows all nodes of the cluster as pacemaker on this node knows them. Fails if pacemaker does not answer here. */
-async function showCluster(call: Call, signal: AbortSignal): Promise<number> {
-  if (call.options.user) throw misplaced('--user', '--cluster is about the cluster of the system');
+async function showCluster(context: Call, signal: AbortSignal): Promise<number> {
+  if (context.options.user) throw misplaced('--user', '--cluster is about the cluster of the system');
 
-  const cluster = await inspectCluster(call, signal);
+  const cluster = await inspectCluster(context, signal);
   if (cluster.is === 'unseen') {
-    call.print(unseenCluster(cluster.reason));
-    call.error('cluster-unseen', { reason: cluster.reason });
+    context.print(unseenCluster(cluster.reason));
+    context.error('cluster-unseen', { reason: cluster.reason });
     return exitStatus.failure;
   }
 
-  call.print(cluster.overview, { text: renderCluster });
+  context.print(cluster.overview, { text: renderCluster });
   return exitStatus.success;
 }

@@ -5,8 +5,8 @@ import type { VerbOptions } from './verbs.ts';
 import { changeInstallation } from './change-installation.ts';
 
 /** Takes muster out of the boot, and leaves the cluster enabled. Starts and stops nothing. */
-export function uninstall(call: Call<VerbOptions<'uninstall'>>): Promise<number> {
-  return changeInstallation(call, 'uninstall', async installing => ({
+export function runUninstallCommand(context: Call<VerbOptions<'uninstall'>>): Promise<number> {
+  return changeInstallation(context, 'uninstall', async installing => ({
     exitCode: (await uninstallMuster(installing)) ? exitStatus.success : exitStatus.failure,
   }));
 }

@@ -17,40 +17,40 @@ import { resolveNames } from './prerequisite-names.ts';
 import type { VerbOptions } from './verbs.ts';
 import { waitStartAndVerify } from './wait-start-verify.ts';
 
-type UpCall = Call<VerbOptions<'up'>>;
+type UpContext = Call<VerbOptions<'up'>>;
 
-export async function up(call: UpCall): Promise<number> {
+export async function runUpCommand(context: UpContext): Promise<number> {
   try {
-    expectValidUsage(call.options, call.isPrivileged);
-    return await bringNodeUp(call);
+    expectValidUsage(context.options, context.isPrivileged);
+    return await bringNodeUp(context);
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
-    return announceRefusal(call, error);
+    return announceRefusal(context, error);
   }
 }
 
 /** The whole run: load the file, then wait, start and verify, then report. */
-function bringNodeUp(call: UpCall): Promise<number> {
-  const { dryRun, without = [] } = call.options;
+function bringNodeUp(context: UpContext): Promise<number> {
+  const { dryRun, without = [] } = context.options;
   // The file loads while muster connects to systemd.
-  const loading = loadFile(call, without);
+  const loading = loadFile(context, without);
 
-  return call.withPorts(async ports => {
+  return context.withPorts(async ports => {
     let file = await loading;
-    if (!dryRun && (await endIfDisabled(call, file.config, ports))) return exitCodeOf('interrupted', 'SIGTERM');
-    await refuseWithAbandonedLockspace(call);
+    if (!dryRun && (await endIfDisabled(context, file.config, ports))) return exitCodeOf('interrupted', 'SIGTERM');
+    await refuseWithAbandonedLockspace(context);
 
-    using lock = dryRun ? undefined : await lockForRun(call, ports);
-    await call.expectSystemd(ports);
+    using lock = dryRun ? undefined : await lockForRun(context, ports);
+    await context.expectSystemd(ports);
     // Somebody may have corrected the file while another run held the lock.
-    if (lock?.waited) file = await loadFile(call, without);
+    if (lock?.waited) file = await loadFile(context, without);
 
-    const recovery = call.options.recover ? await recoverFirst(call, file.config) : {};
+    const recovery = context.options.recover ? await recoverFirst(context, file.config) : {};
     if (recovery.exitCode !== undefined) return recovery.exitCode;
 
-    const finished = await waitStartAndVerify(call, file, ports, recovery.finding);
-    const report = await recordRun(call, finished, file, ports);
-    printRunReport(call, report, finished.result);
+    const finished = await waitStartAndVerify(context, file, ports, recovery.finding);
+    const report = await recordRun(context, finished, file, ports);
+    printRunReport(context, report, finished.result);
     return finished.result.exitCode;
   }, loading);
 }
@@ -62,24 +62,24 @@ function expectValidUsage(options: VerbOptions<'up'>, isPrivileged: boolean): vo
 }
 
 /** Also throws if `--without` names a prerequisite that the file does not have. */
-async function loadFile(call: Call, without: readonly string[]): Promise<FileToRun> {
-  const file = await loadToRun(call);
+async function loadFile(context: Call, without: readonly string[]): Promise<FileToRun> {
+  const file = await loadToRun(context);
   resolveNames(without, file.config.prerequisites);
   return file;
 }
 
 /** Takes the lock, and removes the skip requests of earlier runs. */
-async function lockForRun(call: Call, ports: Ports): Promise<Disposable & { readonly waited: boolean }> {
-  const lock = await takeLockToStart(call, ports);
+async function lockForRun(context: Call, ports: Ports): Promise<Disposable & { readonly waited: boolean }> {
+  const lock = await takeLockToStart(context, ports);
   // A failure does no harm, because a run ignores requests for another run.
-  await ports.files.remove(skipPath(call.runtime)).catch(logError);
+  await ports.files.remove(skipPath(context.runtime)).catch(logError);
   return { waited: lock.waited === true, [Symbol.dispose]: () => lock.release() };
 }
 
-function recoverFirst(call: UpCall, config: Config): Promise<Recovered> {
-  const { user, dryRun = false, yes = false, without = [] } = call.options;
-  if (call.atBoot) throw new UserError('by-hand-only');
+function recoverFirst(context: UpContext, config: Config): Promise<Recovered> {
+  const { user, dryRun = false, yes = false, without = [] } = context.options;
+  if (context.atBoot) throw new UserError('by-hand-only');
   if (user) throw misplaced('--user', '--recover is about the daemons of the system');
-  if (!dryRun && !yes && !call.console.confirm) throw new UserError('no-terminal');
-  return recover(call, { config, dryRun, yes, without: resolveNames(without, config.prerequisites) });
+  if (!dryRun && !yes && !context.console.confirm) throw new UserError('no-terminal');
+  return recover(context, { config, dryRun, yes, without: resolveNames(without, config.prerequisites) });
 }

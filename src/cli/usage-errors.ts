@@ -9,20 +9,20 @@ export function misplaced(options: string, what: string): UserError {
 }
 
 /** Makes the error for a wrong value of an option. `what` says which values the option takes. */
-export function wrongValue(option: string, what: string, given: string): UserError {
-  return new UserError('option-value', { option, what, given });
+export function wrongValue(option: string, what: string, value: string): UserError {
+  return new UserError('option-value', { option, what, given: value });
 }
 
-export function withGuess(word: string, guess: string | undefined, otherwise = 'see: muster --help'): string {
-  return `${printable(word)} (${guess === undefined ? otherwise : `did you mean ${guess}?`})`;
+export function withGuess(word: string, guess: string | undefined, fallbackHint = 'see: muster --help'): string {
+  return `${printable(word)} (${guess === undefined ? fallbackHint : `did you mean ${guess}?`})`;
 }
 
 /**
- * Makes one error for mistyped names. It suggests the closest known name for each, or shows the hint `otherwise` if
+ * Makes one error for mistyped names. It suggests the closest known name for each, or shows the hint `fallbackHint` if
  * none is close.
  */
-export function unknownNames(what: string, names: readonly string[], known: string[], otherwise: string): UserError {
-  const described = [...new Set(names)].map(name => withGuess(name, nearest(name, known), otherwise));
+export function unknownNames(what: string, names: readonly string[], known: string[], fallbackHint: string): UserError {
+  const described = [...new Set(names)].map(name => withGuess(name, nearest(name, known), fallbackHint));
   return new UserError('unknown-name', { what, names: described.join(', ') });
 }
 

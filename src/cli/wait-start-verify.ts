@@ -48,9 +48,9 @@ export async function waitStartAndVerify(
 
   const progress = startProgress(command, restartedAfter);
   // Messages pass through the progress display while it is open, because they would garble it otherwise.
-  const call = command.withStderr(progress.err);
-  const outputs = new RunOutputs(call, config, ports, progress);
-  const reloader = new FileFollower(call, file.sources);
+  const context = command.withStderr(progress.err);
+  const outputs = new RunOutputs(context, config, ports, progress);
+  const reloader = new FileFollower(context, file.sources);
   const runEnded = new AbortController();
 
   const forwardRequests: RunRequest['onBegin'] = (stop, requests) => {
@@ -58,7 +58,7 @@ export async function waitStartAndVerify(
     if (dryRun) return;
     if (atBoot) reloader.watch(requests, runEnded.signal);
     const runKey = { pid: identity.pid, startedAt: outputs.state.run?.startedAt ?? '' };
-    followSkips(call, requests, runKey, runEnded.signal);
+    followSkips(context, requests, runKey, runEnded.signal);
   };
 
   const runAdvisoryChecks: RunRequest['findings'] = async known => {
@@ -83,9 +83,9 @@ export async function waitStartAndVerify(
     examiner: { diagnose, findObstacles, ...(bus === 'system' && { findEvidence }) },
     describeWait,
     watchGate: heartbeat.watchGate,
-    guard: guardOf(call, config),
-    sinks: [...outputs.sinks, holdHalfWay(call, config)].filter(sink => sink !== undefined),
-    without: { names: resolveNames(without, config.prerequisites), by: whoAsks(call) },
+    guard: guardOf(context, config),
+    sinks: [...outputs.sinks, holdHalfWay(context, config)].filter(sink => sink !== undefined),
+    without: { names: resolveNames(without, config.prerequisites), by: whoAsks(context) },
     onBegin: forwardRequests,
     findings: runAdvisoryChecks,
   }).finally(() => runEnded.abort());

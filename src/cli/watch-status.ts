@@ -26,25 +26,25 @@ const shortestInterval: Milliseconds = 500;
  * How long muster reuses its answer to "would this node start after a reboot?". The answer is expensive, because it
  * checks every required prerequisite.
  */
-const forecastLasts: Milliseconds = 60_000;
+const forecastCacheMs: Milliseconds = 60_000;
 
 /**
  * Refreshes the status every two seconds and whenever a run writes its state file, until `signal` aborts or stdout
  * closes. A terminal is redrawn in place. Elsewhere it prints again only if more than the elapsed time has changed.
  */
-export async function watchStatus(call: Call, signal: AbortSignal): Promise<number> {
-  const { clock, files } = call.host;
-  const show = await createShow(call);
+export async function watchStatus(context: Call, signal: AbortSignal): Promise<number> {
+  const { clock, files } = context.host;
+  const show = await createStatusPrinter(context);
   let changed = new AbortController();
-  files.watch(statePath(call), () => changed.abort(), signal);
+  files.watch(statePath(context), () => changed.abort(), signal);
 
   let forecast: { readonly at: Milliseconds; readonly nextBoot: NextBoot | undefined } | undefined;
-  while (call.console.outIsOpen()) {
+  while (context.console.outIsOpen()) {
     changed = new AbortController();
     let notices = '';
-    const noting = call.withStderr(text => (notices += text));
-    const known = forecast && clock.now() - forecast.at < forecastLasts ? forecast.nextBoot : undefined;
-    const view = await inspectNode(noting, signal, {}, known);
+    const capturingContext = context.withStderr(text => (notices += text));
+    const known = forecast && clock.now() - forecast.at < forecastCacheMs ? forecast.nextBoot : undefined;
+    const view = await inspectNode(capturingContext, signal, {}, known);
     if (known === undefined) forecast = { at: clock.now(), nextBoot: view.nextBoot };
 
     signal.throwIfAborted();
@@ -62,9 +62,9 @@ export async function watchStatus(call: Call, signal: AbortSignal): Promise<numb
  * Returns the function that prints each refreshed status, together with any warnings that came up while muster gathered
  * it.
  */
-async function createShow(call: Call): Promise<(view: StatusView, notices: string) => void> {
-  const { console, options, style } = call;
-  if (options.format === 'text' && call.canRedraw(console.outIsTerminal)) {
+async function createStatusPrinter(context: Call): Promise<(view: StatusView, notices: string) => void> {
+  const { console, options, style } = context;
+  if (options.format === 'text' && context.canRedraw(console.outIsTerminal)) {
     const screen = await openScreen(console.out);
     return (view, notices) => {
       const columns = console.columns() - 1;

@@ -7,8 +7,8 @@ import type { Call } from '../cli/call.ts';
  * agent would reset such a node. At boot muster starts anyway, because the reset brings the node back, whereas a
  * refusal would leave it down.
  */
-export async function refuseWithAbandonedLockspace(caller: Call): Promise<void> {
-  if (caller.atBoot || caller.bus === 'user') return;
-  const found = await abandonedLockspace(caller.host.files);
+export async function refuseWithAbandonedLockspace(context: Call): Promise<void> {
+  if (context.atBoot || context.bus === 'user') return;
+  const found = await abandonedLockspace(context.host.files);
   if (found) throw new UserError('needs-reboot', { message: found.message, remedy: found.remedy });
 }

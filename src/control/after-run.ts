@@ -27,37 +27,37 @@ import { refreshAfterRun } from '../cli/refresh.ts';
 import type { FinishedRun } from '../cli/wait-start-verify.ts';
 
 /** The outcomes of `muster up` after which an administrator has to act. */
-const needsSomebody: ReadonlySet<Outcome> = new Set<Outcome>(['failed', 'held', 'broken']);
+const needsAdministrator: ReadonlySet<Outcome> = new Set<Outcome>(['failed', 'held', 'broken']);
 
 /** Makes the report of a run, and leaves on the node what administrators and later runs need to know of it. */
 export async function recordRun(
-  caller: Call<{ dryRun?: true }>,
+  context: Call<{ dryRun?: true }>,
   { result, outputs, reloader }: FinishedRun,
   file: FileToRun,
   ports: Ports,
 ): Promise<Report> {
-  const { dryRun } = caller.options;
+  const { dryRun } = context.options;
   const hasSucceeded = endsWell(result);
-  if (hasSucceeded && !dryRun && caller.bus === 'system') await removeLoginMessage(ports);
+  if (hasSucceeded && !dryRun && context.bus === 'system') await removeLoginMessage(ports);
 
   const report = toReport(outputs.state);
   if (report === undefined) throw new Error('the run told nothing of itself');
-  await alertConsole(caller, result);
+  await alertConsole(context, result);
   if (dryRun) return report;
 
   const validSources = reloader.reloadedSources ?? file.toKeep;
-  await keepRecords(caller, report, caller.usesBootFile ? validSources : undefined);
-  if (result.outcome !== 'interrupted' && !result.lostSystemd) await refreshAfterRun(caller, ports);
-  if (hasSucceeded && caller.usesBootFile) await caller.within(diskLimit, noteGoodStart(file.config, ports, report));
-  if (!caller.atBoot) await leaveToAdministrator(result.outcome, report, ports);
+  await saveReportAndFile(context, report, context.usesBootFile ? validSources : undefined);
+  if (result.outcome !== 'interrupted' && !result.lostSystemd) await refreshAfterRun(context, ports);
+  if (hasSucceeded && context.usesBootFile) await context.within(diskLimit, noteGoodStart(file.config, ports, report));
+  if (!context.atBoot) await stopRetriesAfterManualFailure(result.outcome, report, ports);
   return report;
 }
 
 /** The journal gets no text report, because the run has already logged the same facts line by line. */
-export function printRunReport(caller: Call, report: Report, result: RunResult): void {
+export function printRunReport(context: Call, report: Report, result: RunResult): void {
   const shown = endsWell(result) && continuesBoot(report) ? wholeBoot(report) : report;
-  if (caller.console.errIsJournal) caller.print(report, { json: renderJson });
-  else caller.print(report, { json: renderJson, text: (_, style) => renderText(shown, style) });
+  if (context.console.errIsJournal) context.print(report, { json: renderJson });
+  else context.print(report, { json: renderJson, text: (_, style) => renderText(shown, style) });
 }
 
 /**
@@ -65,7 +65,7 @@ export function printRunReport(caller: Call, report: Report, result: RunResult):
  * line stays in the text, because users of this node cannot read the console as they can a report.
  */
 async function alertConsole({ atBoot, system }: Call, { outcome, reason, advice }: RunResult): Promise<void> {
-  if (!atBoot || !needsSomebody.has(outcome)) return;
+  if (!atBoot || !needsAdministrator.has(outcome)) return;
   for (const line of [`muster: ${outcome}: ${reason}`, ...logSteps(advice)]) await system.tellConsole(line);
 }
 
@@ -73,23 +73,23 @@ async function alertConsole({ atBoot, system }: Call, { outcome, reason, advice 
  * Saves the run's report, and a copy of muster.yaml that later boots use if the original is invalid. A failure to save
  * that copy is not printed, so that a full disk gives only one message.
  */
-async function keepRecords(caller: Call, report: Report, toKeep: FileToRun['toKeep']): Promise<void> {
-  const adding = caller.within(diskLimit, addRun(caller.history, report));
-  const savesFile = toKeep !== undefined && caller.system.userId === 0;
+async function saveReportAndFile(context: Call, report: Report, toKeep: FileToRun['toKeep']): Promise<void> {
+  const adding = context.within(diskLimit, addRun(context.history, report));
+  const savesFile = toKeep !== undefined && context.system.userId === 0;
   const savingFile = savesFile
-    ? caller.within(diskLimit, keepValid(toKeep, caller.host.files).catch(logError))
+    ? context.within(diskLimit, keepValid(toKeep, context.host.files).catch(logError))
     : undefined;
   const [added] = await Promise.all([adding, savingFile]);
   if (added === timedOut)
-    caller.notice('report-not-kept', { reason: `its disk did not answer within ${formatDuration(diskLimit)}` });
+    context.notice('report-not-kept', { reason: `its disk did not answer within ${formatDuration(diskLimit)}` });
 }
 
 /**
  * Stops the retries of muster.service if an administrator's own `muster up` has tried to start the cluster and failed.
  * Further retries would interfere with that administrator's work.
  */
-async function leaveToAdministrator(outcome: Outcome, report: Report, ports: Ports): Promise<void> {
-  if (!needsSomebody.has(outcome)) return;
+async function stopRetriesAfterManualFailure(outcome: Outcome, report: Report, ports: Ports): Promise<void> {
+  if (!needsAdministrator.has(outcome)) return;
   const hasStarted = report.services.some(
     service => clusterDaemons.includes(service.unit) && service.attempts.length > 0,
   );

@@ -33,19 +33,19 @@ export interface Assessment {
 }
 
 /** A plain stop may be urgent, so it gives the scheduler less time. */
-const schedulerLimits: Readonly<Record<'plain' | 'strict', Milliseconds>> = { plain: 10_000, strict: 60_000 };
-const idleLimit: Milliseconds = 30_000;
+const schedulerTimeoutsMs: Readonly<Record<'plain' | 'strict', Milliseconds>> = { plain: 10_000, strict: 60_000 };
+const idleTimeoutMs: Milliseconds = 30_000;
 
 /** `running` are the units that would be stopped. */
 export async function assessStop(
-  caller: Call,
+  context: Call,
   { strict, mayStop, running }: StopTerms & { readonly running: readonly string[] },
   ports: Ports,
   signal: AbortSignal,
 ): Promise<Assessment> {
-  const nextBoot = running.length > 0 || strict ? await forecast(caller, strict, ports, signal) : undefined;
-  const objections = strict ? [...staysAway(nextBoot), ...unfinishedChecks(nextBoot)] : [];
-  if (running.length === 0 || caller.bus === 'user') return { objections, nextBoot, losses: [] };
+  const nextBoot = running.length > 0 || strict ? await loadAndForecast(context, strict, ports, signal) : undefined;
+  const objections = strict ? [...objectToNextBoot(nextBoot), ...objectToUnfinishedChecks(nextBoot)] : [];
+  if (running.length === 0 || context.bus === 'user') return { objections, nextBoot, losses: [] };
 
   const stopsResources = await reachesPacemaker(running, ports);
   if (strict && stopsResources && (await staysBusy(ports, signal))) objections.push(busy);
@@ -55,17 +55,17 @@ export async function assessStop(
     return { objections: [...objections, ...harms], nextBoot, losses: undefined };
 
   const losesQuorum = harms.some(({ code }) => code === 'quorum');
-  const timeout = strict ? schedulerLimits.strict : schedulerLimits.plain;
+  const timeout = strict ? schedulerTimeoutsMs.strict : schedulerTimeoutsMs.plain;
   const askedAt = ports.clock.now();
-  const answer = await withOwnTool(await askLosses({ losesQuorum, timeout }, ports, signal), ports);
+  const answer = await translateRemedies(await askLosses({ losesQuorum, timeout }, ports, signal), ports);
   // Another node may have left during a long simulation.
   objections.push(...(ports.clock.now() - askedAt > 1000 ? await objectionsToStop(ports, signal) : harms));
-  const judged = judge(answer, { strict, mayStop });
+  const judged = assessLosses(answer, { strict, mayStop });
   return { ...judged, objections: [...objections, ...judged.objections], nextBoot };
 }
 
-function judge(answer: Losses, { strict, mayStop }: StopTerms): Omit<Assessment, 'nextBoot'> {
-  if ('reason' in answer && strict) return { objections: [unanswered(answer.reason)], losses: undefined };
+function assessLosses(answer: Losses, { strict, mayStop }: StopTerms): Omit<Assessment, 'nextBoot'> {
+  if ('reason' in answer && strict) return { objections: [buildSchedulerObjection(answer.reason)], losses: undefined };
   if ('reason' in answer) return { objections: [], losses: undefined, doubt: answer.reason };
   const unwanted = unaccepted(answer.losses, mayStop);
   return { objections: strict && unwanted.length > 0 ? [asObjection(unwanted)] : [], losses: answer.losses };
@@ -88,7 +88,7 @@ export function asObjection(losses: readonly Loss[]): Objection {
   return { code: 'resources', message, remedy: clauses(...distinct('remedy').slice(0, mostNamed)) };
 }
 
-async function withOwnTool(answer: Losses, { files }: Ports): Promise<Losses> {
+async function translateRemedies(answer: Losses, { files }: Ports): Promise<Losses> {
   if ('reason' in answer) return answer;
   const translated = answer.losses.map(async loss => ({ ...loss, remedy: await forThisNode(loss.remedy, files) }));
   return { losses: await Promise.all(translated) };
@@ -101,7 +101,7 @@ async function reachesPacemaker(running: readonly string[], { systemd }: Ports):
 
 /** A simulation takes every pending action for a success, so only that of an idle cluster proves a takeover. */
 async function staysBusy(ports: Ports, signal: AbortSignal): Promise<boolean> {
-  const until = ports.clock.now() + idleLimit;
+  const until = ports.clock.now() + idleTimeoutMs;
   while (ports.clock.now() < until) {
     const view = await askCrmMon(ports, signal);
     if ('reason' in view || view.resources.length === 0) return false;
@@ -113,16 +113,16 @@ async function staysBusy(ports: Ports, signal: AbortSignal): Promise<boolean> {
 
 const busy: Objection = {
   code: 'busy',
-  message: `pacemaker is still at work after ${formatDuration(idleLimit)}, and a start on another node may yet fail`,
+  message: `pacemaker is still at work after ${formatDuration(idleTimeoutMs)}, and a start on another node may yet fail`,
   remedy: 'wait until it is done: crm_resource --wait',
 };
 
-function unanswered(reason: string): Objection {
+function buildSchedulerObjection(reason: string): Objection {
   const message = `muster cannot find out which resources would stop: ${reason}`;
   return { code: 'unseen', message, remedy: 'see whether the scheduler works: crm_simulate --live-check' };
 }
 
-function staysAway(nextBoot: NextBoot | undefined): Objection[] {
+function objectToNextBoot(nextBoot: NextBoot | undefined): Objection[] {
   if (nextBoot?.outcome !== 'disabled' && !isAlarming(nextBoot)) return [];
   const reasons = nextBoot.reasons.slice(0, mostNamed).map(({ message }) => message);
   return [
@@ -134,20 +134,20 @@ function staysAway(nextBoot: NextBoot | undefined): Objection[] {
   ];
 }
 
-function unfinishedChecks(nextBoot: NextBoot | undefined): Objection[] {
+function objectToUnfinishedChecks(nextBoot: NextBoot | undefined): Objection[] {
   if (nextBoot?.unfinished === undefined) return [];
   const message = clauses('a check of the next boot did not finish', shortList(nextBoot.unfinished, mostNamed, '; '));
   return [{ code: 'unseen', message, remedy: 'try again; if that does not help, see: muster plan' }];
 }
 
 /** A plain stop may be urgent, so it takes the answers that monitoring has. */
-async function forecast(
-  caller: Call,
+async function loadAndForecast(
+  context: Call,
   strict: boolean,
   ports: Ports,
   signal: AbortSignal,
 ): Promise<NextBoot | undefined> {
-  const config = (await load(caller)).config ?? (caller.usesBootFile ? await readLastValid(ports.files) : undefined);
-  if (config) return askNextBoot(caller, config, { ports, signal, isThorough: strict });
+  const config = (await load(context)).config ?? (context.usesBootFile ? await readLastValid(ports.files) : undefined);
+  if (config) return askNextBoot(context, config, { ports, signal, isThorough: strict });
   return strict ? cannotTell('muster has no valid prerequisites file') : undefined;
 }

@@ -25,15 +25,15 @@ interface PreviousRunFacts {
   readonly restartedAfter: StateDocument['report'] | undefined;
 }
 
-export async function readPreviousRun(caller: Call, ports: Ports, dryRun: boolean): Promise<PreviousRunFacts> {
+export async function readPreviousRun(context: Call, ports: Ports, dryRun: boolean): Promise<PreviousRunFacts> {
   const ignoreNotice = () => undefined;
-  const state = dryRun ? undefined : await readState(caller, ignoreNotice);
-  const stateAtBoot = caller.atBoot ? state : undefined;
-  const invocation = attemptAfter(stateAtBoot, caller);
-  const earlier = await bootBefore(state, caller, ports);
-  const lastOwnStop = await lastStopBy(stateAtBoot, caller);
+  const state = dryRun ? undefined : await readState(context, ignoreNotice);
+  const stateAtBoot = context.atBoot ? state : undefined;
+  const invocation = countInvocation(stateAtBoot, context);
+  const earlier = await summariseEarlierRuns(state, context, ports);
+  const lastOwnStop = await lastStopBy(stateAtBoot, context);
   const identity = {
-    ...caller.system.identity(),
+    ...context.system.identity(),
     ...(invocation && { attempt: invocation }),
     ...(earlier && { earlier }),
   };
@@ -44,14 +44,14 @@ export async function readPreviousRun(caller: Call, ports: Ports, dryRun: boolea
  * Returns the number of this invocation of muster.service and the time spent so far, or undefined for the first one.
  * Both come from the previous run's state file in /run, so a hanging disk cannot delay the start.
  */
-function attemptAfter(state: StateDocument | undefined, caller: Call): Attempt | undefined {
-  if (state?.report.trigger !== 'boot' || state.report.bootId !== caller.system.identity().bootId) return undefined;
+function countInvocation(state: StateDocument | undefined, context: Call): Attempt | undefined {
+  if (state?.report.trigger !== 'boot' || state.report.bootId !== context.system.identity().bootId) return undefined;
   const { outcome, exitCode, attempt, durationMs, prerequisites } = state.report;
   // The previous run counts only if it crashed or exited with `restartStatus`, because systemd restarts
   // muster.service only then.
   if (exitCode !== restartStatus && outcome !== null) return undefined;
 
-  const sinceItBegan = caller.host.clock.now() - (state.writtenAtMs - durationMs);
+  const sinceItBegan = context.host.clock.now() - (state.writtenAtMs - durationMs);
   const lost = prerequisites
     .filter(prerequisite => prerequisite.state === outcome && prerequisite.required)
     .map(({ name }) => name);
@@ -60,47 +60,47 @@ function attemptAfter(state: StateDocument | undefined, caller: Call): Attempt |
 }
 
 /** The question to systemd only improves the report, so it may delay the start by no more than this. */
-const askingLimit: Milliseconds = 1000;
+const systemdTimeoutMs: Milliseconds = 1000;
 
 /** Returns what this boot has done before the run that begins now, or undefined if muster.service has not run in it. */
-async function bootBefore(
+async function summariseEarlierRuns(
   state: StateDocument | undefined,
-  caller: Call,
+  context: Call,
   ports: Ports,
 ): Promise<BootSoFar | undefined> {
-  if (state?.report.bootId !== caller.system.identity().bootId) return undefined;
+  if (state?.report.bootId !== context.system.identity().bootId) return undefined;
   const { report, writtenAtMs } = state;
-  const until = (at: Milliseconds) => bootOf(report, Math.max(0, at - writtenAtMs));
-  const boot = until(caller.host.clock.now());
-  if (!boot || boot.isOver || attemptAfter(state, caller)) return boot;
+  const summariseUntil = (at: Milliseconds) => bootOf(report, Math.max(0, at - writtenAtMs));
+  const boot = summariseUntil(context.host.clock.now());
+  if (!boot || boot.isOver || countInvocation(state, context)) return boot;
 
   // The cluster may have run for weeks since a boot that failed, and a start after that is no part of the boot.
   const unit = lastOfTheCluster(report.services.map(({ unit }) => unit));
   if (!unit) return boot;
-  const facts = await caller.within(askingLimit, ports.systemd.unit(unit).catch(logError));
+  const facts = await context.within(systemdTimeoutMs, ports.systemd.unit(unit).catch(logError));
   if (!facts || facts === timedOut) return boot;
   if (facts.activeEnterAt > writtenAtMs)
-    return { ...(until(facts.activeEnterAt) ?? boot), isOver: true, endedBy: startedWithoutMuster };
+    return { ...(summariseUntil(facts.activeEnterAt) ?? boot), isOver: true, endedBy: startedWithoutMuster };
 
   const hasJoined = report.services.some(
     service => service.unit === unit && (service.state === 'ready' || service.state === 'active'),
   );
-  return hasJoined ? { ...(until(writtenAtMs) ?? boot), isOver: true } : boot;
+  return hasJoined ? { ...(summariseUntil(writtenAtMs) ?? boot), isOver: true } : boot;
 }
 
 /**
  * Returns the latest time at which the previous run may itself have stopped corosync, so that a later stop counts as
  * somebody else's. For a boot run that stopped nothing, that is the time at which it began.
  */
-export async function lastStopBy(state: StateDocument | undefined, caller: Call): Promise<Milliseconds> {
+export async function lastStopBy(state: StateDocument | undefined, context: Call): Promise<Milliseconds> {
   if (state === undefined) return 0;
 
   const { report, writtenAtMs } = state;
-  if (report.trigger === 'boot' && !(await mayHaveStopped(state, caller))) return writtenAtMs - report.durationMs;
+  if (report.trigger === 'boot' && !(await mayHaveStopped(state, context))) return writtenAtMs - report.durationMs;
 
   // A run without an outcome was killed, and may have stopped corosync after it last wrote its state file. So assume
   // the current time.
-  return report.outcome === null ? caller.host.clock.now() : writtenAtMs;
+  return report.outcome === null ? context.host.clock.now() : writtenAtMs;
 }
 
 async function mayHaveStopped({ report, pid }: StateDocument, { host, system }: Call): Promise<boolean> {

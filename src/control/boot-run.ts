@@ -18,7 +18,7 @@ import type { Ports } from '../ports.ts';
 import { load } from '../status/node-files.ts';
 import type { Call } from '../cli/call.ts';
 
-export interface Heartbeat extends Disposable {
+interface HeartbeatHandle extends Disposable {
   /** From this call on, heartbeats also depend on the gate's loop. */
   readonly watchGate: (probe: GateProbe) => void;
 }
@@ -27,11 +27,11 @@ export interface Heartbeat extends Disposable {
  * At boot, sends heartbeats until the returned object is disposed of. They keep muster-fallback.service from starting
  * the cluster itself.
  */
-export function signsOfLife(caller: Call, ports: Ports): Heartbeat {
+export function signsOfLife(context: Call, ports: Ports): HeartbeatHandle {
   let probeGate: GateProbe = () => Promise.resolve();
-  const living = scope();
-  if (caller.atBoot) void giveSignsOfLife(caller.system.giveSign, ports, living.signal, () => probeGate());
-  return { watchGate: probe => void (probeGate = probe), [Symbol.dispose]: () => living[Symbol.dispose]() };
+  const lifetime = scope();
+  if (context.atBoot) void giveSignsOfLife(context.system.giveSign, ports, lifetime.signal, () => probeGate());
+  return { watchGate: probe => void (probeGate = probe), [Symbol.dispose]: () => lifetime[Symbol.dispose]() };
 }
 
 /**
@@ -46,15 +46,15 @@ export function giveLastSign({ atBoot, system }: Call, { exitCode, lostSystemd }
  * If the cluster is disabled (`pcs cluster disable`), asks systemd to stop muster.service and returns true. A stop,
  * unlike a normal exit or a failure, triggers no hook that reports a cluster start.
  */
-export async function endIfDisabled(caller: Call, config: Config, ports: Ports): Promise<boolean> {
-  if (!caller.atBoot || !(await isClusterDisabled(config, ports))) return false;
+export async function endIfDisabled(context: Call, config: Config, ports: Ports): Promise<boolean> {
+  if (!context.atBoot || !(await isClusterDisabled(config, ports))) return false;
   const { service } = await ports.systemd.details(bootUnit);
-  if (service?.mainPid !== caller.system.identity().pid) return false;
+  if (service?.mainPid !== context.system.identity().pid) return false;
 
-  caller.notice('cluster-disabled', { command: await forThisNode(enableCluster(config.services), ports.files) });
+  context.notice('cluster-disabled', { command: await forThisNode(enableCluster(config.services), ports.files) });
   await removeLoginMessage(ports);
   await keepClusterDown(config.services, ports);
-  caller.system.giveSign('ended');
+  context.system.giveSign('ended');
   await ports.systemd.stopAlone(bootUnit);
   return true;
 }
@@ -63,25 +63,25 @@ export async function endIfDisabled(caller: Call, config: Config, ports: Ports):
  * Shows in `systemctl status` and on the console why `muster up` could not begin, because no report exists then.
  * Returns an exit status if systemd should restart muster, and otherwise rethrows the error.
  */
-export async function announceRefusal(caller: Call, error: UserError): Promise<number> {
-  const { system, atBoot } = caller;
-  const isFile = error.code === 'file-invalid';
+export async function announceRefusal(context: Call, error: UserError): Promise<number> {
+  const { system, atBoot } = context;
+  const isFileInvalid = error.code === 'file-invalid';
   let reason = error.message;
-  if (isFile) {
-    const { diagnostics = [] } = await load(caller);
+  if (isFileInvalid) {
+    const { diagnostics = [] } = await load(context);
     reason = `the file has ${summarise(diagnostics)}; to do: muster check`;
   }
 
   await system.notify?.([`STATUS=${error.code}: ${reason}`]);
   if (!atBoot) throw error;
 
-  if (isFile) await system.tellConsole(`muster: ${error.code}: ${reason}`);
+  if (isFileInvalid) await system.tellConsole(`muster: ${error.code}: ${reason}`);
   // At boot, `run-in-progress` means that `muster down` holds muster's lock. Write the status `ended`, so that
   // muster-fallback.service does not start the cluster either.
   if (error.code === 'run-in-progress') system.giveSign('ended');
   if (error.code !== 'lock-untried') throw error;
 
   // Locking failed, perhaps for a temporary cause such as a lack of memory, so let systemd start muster again.
-  caller.complain(`muster: ${error.code}: ${reason}`);
+  context.complain(`muster: ${error.code}: ${reason}`);
   return restartStatus;
 }

@@ -24,48 +24,48 @@ export class FileFollower {
    * The texts of muster.yaml and its fragments at the last successful reload. It is undefined before the first reload.
    */
   reloadedSources: readonly SourceText[] | undefined;
-  readonly #caller: ReloadContext;
-  #seen: string;
+  readonly #context: ReloadContext;
+  #lastContent: string;
 
   /**
    * `read` holds the texts of muster.yaml and its fragments at the start of the run, against which changes are detected.
    */
-  constructor(caller: ReloadContext, read: readonly SourceText[]) {
-    this.#caller = caller;
-    this.#seen = contentOf(read);
+  constructor(context: ReloadContext, read: readonly SourceText[]) {
+    this.#context = context;
+    this.#lastContent = serialiseSources(read);
   }
 
   /** Returns the handler for SIGHUP, which reloads muster.yaml at once. */
-  createHangupHandler(orders: Orders): () => void {
-    return oneAtATime(async () => this.#give(await load(this.#caller), orders, false));
+  createHangupHandler(requests: Orders): () => void {
+    return oneAtATime(async () => this.#passToRun(await load(this.#context), requests, false));
   }
 
   /**
-   * Watches muster.yaml and its fragments, and passes each change to the current run, until the signal `over` aborts.
+   * Watches muster.yaml and its fragments, and passes each change to the current run, until the signal `runEnded` aborts.
    */
-  watch(orders: Orders, over: AbortSignal): void {
-    const { givenFile, host } = this.#caller;
+  watch(requests: Orders, runEnded: AbortSignal): void {
+    const { givenFile, host } = this.#context;
     const changed = oneAtATime(async () => {
-      const loaded = await this.#whenSettled(over).catch(ignoreAbort(over));
-      if (loaded && !over.aborted) this.#give(loaded, orders, true);
+      const loaded = await this.#loadWhenSettled(runEnded).catch(ignoreAbort(runEnded));
+      if (loaded && !runEnded.aborted) this.#passToRun(loaded, requests, true);
     });
     const paths = givenFile === undefined ? [defaultFile, `${dropInFolder}/*`] : [givenFile];
-    for (const path of paths) host.files.watch(path, changed, over, { mounts: false });
+    for (const path of paths) host.files.watch(path, changed, runEnded, { mounts: false });
   }
 
   /**
    * Waits until muster.yaml has stopped changing, and returns it, or undefined if its content is the same as before.
    * File watchers also fire when nothing has changed.
    */
-  async #whenSettled(over: AbortSignal): Promise<LoadResult | undefined> {
-    const { clock } = this.#caller.host;
-    let latest = { content: this.#seen, since: clock.now() };
+  async #loadWhenSettled(runEnded: AbortSignal): Promise<LoadResult | undefined> {
+    const { clock } = this.#context.host;
+    let latest = { content: this.#lastContent, since: clock.now() };
 
     for (;;) {
-      await clock.sleep(pollInterval, over);
-      const loaded = await load(this.#caller);
-      const content = contentOf(loaded.sources);
-      if (content === this.#seen) return undefined;
+      await clock.sleep(pollInterval, runEnded);
+      const loaded = await load(this.#context);
+      const content = serialiseSources(loaded.sources);
+      if (content === this.#lastContent) return undefined;
       if (content !== latest.content) latest = { content, since: clock.now() };
       else if (clock.now() - latest.since >= settleTime) return loaded;
     }
@@ -75,16 +75,16 @@ export class FileFollower {
    * Passes the reloaded muster.yaml to the current run. If it is invalid, muster shows all problems and keeps the
    * current settings.
    */
-  #give({ config, diagnostics, sources }: LoadResult, orders: Orders, mayRestart: boolean): void {
-    this.#seen = contentOf(sources);
+  #passToRun({ config, diagnostics, sources }: LoadResult, requests: Orders, mayRestart: boolean): void {
+    this.#lastContent = serialiseSources(sources);
     if (config) {
       this.reloadedSources = sources;
-      orders.give({ is: 'reload', config, mayRestart });
+      requests.give({ is: 'reload', config, mayRestart });
       return;
     }
 
-    this.#caller.complain(printDiagnostics(diagnostics, sources));
-    orders.give({
+    this.#context.complain(printDiagnostics(diagnostics, sources));
+    requests.give({
       is: 'keep',
       reason: `it has ${count(diagnostics.length, 'problem')}`,
       problems: diagnostics.map(oneLine),
@@ -92,6 +92,6 @@ export class FileFollower {
   }
 }
 
-function contentOf(sources: readonly SourceText[]): string {
+function serialiseSources(sources: readonly SourceText[]): string {
   return JSON.stringify(sources.map(({ file, text }) => [file, text]));
 }

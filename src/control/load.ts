@@ -20,14 +20,14 @@ import type { Call } from '../cli/call.ts';
 export const diskLimit: Milliseconds = 20_000;
 
 /** Reads the file. If it is invalid, this prints all problems and throws. */
-export async function loadOrExplain(caller: Call, options?: LoadOptions): Promise<Config> {
-  const loaded = await load(caller, options);
-  return loaded.config ?? refuse(caller, loaded);
+export async function loadOrExplain(context: Call, options?: LoadOptions): Promise<Config> {
+  const loaded = await load(context, options);
+  return loaded.config ?? printProblemsAndThrow(context, loaded);
 }
 
-function refuse(caller: Call, { diagnostics = [], sources }: LoadResult): never {
+function printProblemsAndThrow(context: Call, { diagnostics = [], sources }: LoadResult): never {
   // Each line begins with file:line:column, which editors understand.
-  caller.complain(printDiagnostics(diagnostics, sources));
+  context.complain(printDiagnostics(diagnostics, sources));
   throw new UserError('file-invalid', { problems: count(diagnostics.length, 'problem') });
 }
 
@@ -47,19 +47,19 @@ export interface FileToRun {
  * Reads muster.yaml for `muster up`. If it is invalid at boot, muster uses the last valid copy and says so on the
  * console and in the journal.
  */
-export async function loadToRun(caller: Call): Promise<FileToRun> {
-  const { system, usesBootFile } = caller;
-  const loaded = await load(caller);
+export async function loadToRun(context: Call): Promise<FileToRun> {
+  const { system, usesBootFile } = context;
+  const loaded = await load(context);
   const { sources } = loaded;
   if (loaded.config) return { config: loaded.config, sources, toKeep: usesBootFile ? sources : undefined };
-  if (!usesBootFile || !caller.atBoot) return refuse(caller, loaded);
+  if (!usesBootFile || !context.atBoot) return printProblemsAndThrow(context, loaded);
 
-  const config = await caller.within(diskLimit, readLastValid(caller.host.files));
-  if (!config || config === timedOut) return refuse(caller, loaded);
+  const config = await context.within(diskLimit, readLastValid(context.host.files));
+  if (!config || config === timedOut) return printProblemsAndThrow(context, loaded);
 
   const problems = summarise(loaded.diagnostics);
-  caller.complain(printDiagnostics(loaded.diagnostics, loaded.sources));
-  caller.error('last-valid-used', { problems });
+  context.complain(printDiagnostics(loaded.diagnostics, loaded.sources));
+  context.error('last-valid-used', { problems });
   await system.tellConsole(`muster: the file has ${problems}; this boot uses the last valid one; to do: muster check`);
 
   const finding: Finding = {

@@ -34,7 +34,7 @@ export interface Recovered {
 
 /** The options, machine access and abort signal that all steps of `muster up --recover` share. */
 interface Repair extends RecoverRequest {
-  readonly caller: RecoverContext;
+  readonly context: RecoverContext;
   readonly ports: Ports;
   readonly signal: AbortSignal;
 }
@@ -43,54 +43,58 @@ interface Repair extends RecoverRequest {
  * Resumes or stops services that are active but do not work, after the user has confirmed. The following run starts
  * them again. Throws UserError if that would be unsafe or fails.
  */
-export function recover(caller: RecoverContext, request: RecoverRequest): Promise<Recovered> {
-  const signal = stopSignal(caller.system);
-  const repairing = caller.withPorts(ports => proposeAndRepair({ ...request, caller, ports, signal }));
-  return repairing.catch((error: unknown) => ({ exitCode: endInterrupted(caller, error, 'muster up') }));
+export function recover(context: RecoverContext, request: RecoverRequest): Promise<Recovered> {
+  const signal = stopSignal(context.system);
+  const repairing = context.withPorts(ports => proposeAndRepair({ ...request, context, ports, signal }));
+  return repairing.catch((error: unknown) => ({ exitCode: endInterrupted(context, error, 'muster up') }));
 }
 
 async function proposeAndRepair(repair: Repair): Promise<Recovered> {
-  const { caller, config, ports, signal } = repair;
-  caller.say(`checking for up to ${formatDuration(recovery.patience)} whether the active services work`);
-  const seen = await recovery.findTroubles(config, ports, signal);
+  const { context, config, ports, signal } = repair;
+  context.say(`checking for up to ${formatDuration(recovery.patience)} whether the active services work`);
+  const diagnosis = await recovery.findTroubles(config, ports, signal);
 
-  const stalled = seen.troubles.filter(trouble => trouble.stalled).map(({ unit }) => unit);
-  const proposal = describeRepair(config, seen, stalled);
+  const stalled = diagnosis.troubles.filter(trouble => trouble.stalled).map(({ unit }) => unit);
+  const proposal = describeRepair(config, diagnosis, stalled);
   if (proposal.length === 0) {
-    caller.say('no active service needs a restart');
+    context.say('no active service needs a restart');
     return {};
   }
 
   // If a service is suspended, postpone the check whether a restart would harm the cluster. muster first tries SIGCONT,
   // which is harmless and may be enough.
-  if (stalled.length === 0 && (await wouldHarm(repair, seen))) return { exitCode: exitStatus.failure };
+  if (stalled.length === 0 && (await refuseIfHarmful(repair, diagnosis))) return { exitCode: exitStatus.failure };
 
-  caller.complain(proposal.join('\n'));
+  context.complain(proposal.join('\n'));
   if (repair.dryRun) return {};
-  if (!repair.yes && !(await caller.console.confirm?.('Continue? [y/N] '))) {
-    caller.error('restart-declined');
+  if (!repair.yes && !(await context.console.confirm?.('Continue? [y/N] '))) {
+    context.error('restart-declined');
     return { exitCode: exitStatus.failure };
   }
 
-  return resumeAndStop(repair, seen, stalled);
+  return resumeAndStop(repair, diagnosis, stalled);
 }
 
 /** Resumes the suspended services, and then stops those that still do not work. */
-async function resumeAndStop(repair: Repair, seen: recovery.Diagnosed, stalled: readonly string[]): Promise<Recovered> {
-  const { caller, config, ports, signal } = repair;
-  const left = stalled.length > 0 ? await resume(repair, stalled) : seen;
+async function resumeAndStop(
+  repair: Repair,
+  diagnosis: recovery.Diagnosed,
+  stalled: readonly string[],
+): Promise<Recovered> {
+  const { context, config, ports, signal } = repair;
+  const remaining = stalled.length > 0 ? await resume(repair, stalled) : diagnosis;
   const done = stalled.map(unit => `resumed ${unit} (SIGCONT)`);
-  if (seen.corosyncIsMissing) done.unshift('had corosync.service started under pacemaker.service');
+  if (diagnosis.corosyncIsMissing) done.unshift('had corosync.service started under pacemaker.service');
 
-  const units = recovery.toRestart(config, left.troubles);
+  const units = recovery.toRestart(config, remaining.troubles);
   if (units.length === 0) return { finding: recovery.recovered(done) };
-  if (stalled.length > 0 && (await wouldHarm(repair, left))) return { exitCode: exitStatus.failure };
+  if (stalled.length > 0 && (await refuseIfHarmful(repair, remaining))) return { exitCode: exitStatus.failure };
 
-  const stuck = (await stopServices(caller, units, ports, signal)).find(({ result }) => result === 'failed');
+  const stuck = (await stopServices(context, units, ports, signal)).find(({ result }) => result === 'failed');
   if (stuck) throw new UserError('stop-failed', stuck);
-  await refuseWithAbandonedLockspace(caller);
+  await refuseWithAbandonedLockspace(context);
 
-  const reasons = left.troubles.map(recovery.describeTrouble).join('; ');
+  const reasons = remaining.troubles.map(recovery.describeTrouble).join('; ');
   done.push(`stopped ${units.toReversed().join(', ')}, because ${reasons}`);
   return { finding: recovery.recovered(done) };
 }
@@ -99,14 +103,14 @@ async function resumeAndStop(repair: Repair, seen: recovery.Diagnosed, stalled: 
  * Prints how restarting the broken services would harm the cluster, and returns true if it would. Throws if corosync,
  * once stopped, would have to wait for unmet prerequisites.
  */
-async function wouldHarm(repair: Repair, { troubles }: recovery.Diagnosed): Promise<boolean> {
-  const { caller, config, without, ports, signal } = repair;
+async function refuseIfHarmful(repair: Repair, { troubles }: recovery.Diagnosed): Promise<boolean> {
+  const { context, config, without, ports, signal } = repair;
   const units = recovery.toRestart(config, troubles);
   const unmet = units.includes(corosync) ? await recovery.unmetNow(config, without, ports, signal) : [];
   if (unmet.length > 0) throw new UserError('recover-would-wait', { unmet: unmet.join('; ') });
 
   const objections = await recovery.objectionsToRestart(units, troubles, ports, signal);
-  if (objections.length > 0) printObjections(caller, labelled('would-harm', { done: 'restarted' }), objections);
+  if (objections.length > 0) printObjections(context, labelled('would-harm', { done: 'restarted' }), objections);
   return objections.length > 0;
 }
 
@@ -115,7 +119,7 @@ async function wouldHarm(repair: Repair, { troubles }: recovery.Diagnosed): Prom
  * it first gives corosync time to rebuild its membership.
  */
 async function resume(
-  { caller, config, ports, signal }: Repair,
+  { context, config, ports, signal }: Repair,
   units: readonly string[],
 ): Promise<recovery.Diagnosed> {
   for (const unit of units) {
@@ -128,15 +132,15 @@ async function resume(
   if (affectsMembership) {
     const time = await recovery.ringTime(ports, signal);
     const waiting = `waiting ${formatDuration(time)} for corosync to rebuild its membership`;
-    caller.say(`${waiting}; until then the services report outdated states`);
+    context.say(`${waiting}; until then the services report outdated states`);
     await ports.clock.sleep(time, signal);
   }
 
-  const left = await recovery.findTroubles(config, ports, signal);
+  const remaining = await recovery.findTroubles(config, ports, signal);
   // Give up if pacemaker has exited meanwhile. It does so (status 100) when its node was fenced, which an administrator
   // must investigate. muster does not test for that status, because systemd may have lost it.
   if (wasUp && !(await recovery.pacemakerIsUp(ports))) throw new UserError('fell-meanwhile');
-  return left;
+  return remaining;
 }
 
 /**
@@ -150,14 +154,14 @@ function describeRepair(
 ): string[] {
   const lines = troubles.map(recovery.describeTrouble);
   const units = recovery.toRestart(config, troubles);
-  const order = `stop ${units.toReversed().join(', then ')}, and then start all that is down, in order`;
+  const restartSteps = `stop ${units.toReversed().join(', then ')}, and then start all that is down, in order`;
 
   if (corosyncIsMissing)
     lines.push(
       `${corosync} is down although ${pacemaker} is active, so muster will start it; pacemaker rejoins by itself`,
     );
   if (stalled.length > 0)
-    lines.push(`muster will resume ${stalled.join(', ')} (SIGCONT); if that does not help, it will ${order}`);
-  else if (units.length > 0) lines.push(`muster will ${order}`);
+    lines.push(`muster will resume ${stalled.join(', ')} (SIGCONT); if that does not help, it will ${restartSteps}`);
+  else if (units.length > 0) lines.push(`muster will ${restartSteps}`);
   return lines;
 }

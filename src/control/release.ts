@@ -21,27 +21,27 @@ import type { VerbOptions } from '../cli/verbs.ts';
  * How long `muster release` waits for systemd to stop muster.service. It is short, because that unit has no process
  * left on a held node.
  */
-const stopLimit: Milliseconds = 10_000;
-const logLimit: Milliseconds = 5_000;
+const stopTimeoutMs: Milliseconds = 10_000;
+const logTimeoutMs: Milliseconds = 5_000;
 
 type ReleaseResult = { readonly is: 'released' } | { readonly is: 'needless'; readonly reason: string };
 
 /** Lets a node rejoin that muster has held back after a crash, and starts muster.service without waiting for it. */
-export async function release(call: Call<VerbOptions<'release'>>): Promise<number> {
-  const { user, once = false } = call.options;
+export async function runReleaseCommand(context: Call<VerbOptions<'release'>>): Promise<number> {
+  const { user, once = false } = context.options;
   if (user) throw misplaced('--user', 'the rejoin guard is about the cluster of this machine');
   const what = 'muster release lets this node join its cluster';
-  if (!call.isPrivileged) throw createNeedsRootError(what, 'muster status');
+  if (!context.isPrivileged) throw createNeedsRootError(what, 'muster status');
 
   const finish = (released: boolean, detail: string) => {
-    call.print({ schema: 'muster.release/1', released, detail }, { text: () => `${detail}\n` });
+    context.print({ schema: 'muster.release/1', released, detail }, { text: () => `${detail}\n` });
     return exitStatus.success;
   };
 
-  const result = await releaseGuard(call, once);
+  const result = await releaseGuard(context, once);
   if (result.is === 'needless') return finish(false, `nothing to release, because ${result.reason}`);
-  return call.interruptible(signal =>
-    call.withPorts(async ports => finish(true, await startReleased(call, once, ports, signal))),
+  return context.interruptible(signal =>
+    context.withPorts(async ports => finish(true, await startReleased(context, once, ports, signal))),
   );
 }
 
@@ -49,14 +49,14 @@ export async function release(call: Call<VerbOptions<'release'>>): Promise<numbe
  * Lets a node rejoin that muster holds back after a crash. Does nothing if the node is not held or its cluster is
  * running.
  */
-async function releaseGuard(caller: Call, once: boolean): Promise<ReleaseResult> {
-  await refuseWithAbandonedLockspace(caller);
-  const guard = guardOf(caller, await loadOrExplain(caller));
+async function releaseGuard(context: Call, once: boolean): Promise<ReleaseResult> {
+  await refuseWithAbandonedLockspace(context);
+  const guard = guardOf(context, await loadOrExplain(context));
   // Take the lock that `muster up` uses. Otherwise a concurrent run could miss this release and keep the node out of
   // the cluster.
-  const lock = await takeLock(caller, 'release');
+  const lock = await takeLock(context, 'release');
 
-  const releasing = caller.withPorts(async ({ systemd }): Promise<ReleaseResult> => {
+  const releasing = context.withPorts(async ({ systemd }): Promise<ReleaseResult> => {
     const daemons = await systemd.list([corosync, pacemaker]);
     if (daemons.some(isUp)) return { is: 'needless', reason: 'the cluster is running' };
 
@@ -73,8 +73,8 @@ async function releaseGuard(caller: Call, once: boolean): Promise<ReleaseResult>
 }
 
 /** Logs the release and starts muster.service without waiting for it. Returns the confirmation to print. */
-async function startReleased(caller: Call, once: boolean, ports: Ports, signal: AbortSignal): Promise<string> {
-  await audit(caller, once ? 'muster release --once' : 'muster release', signal);
+async function startReleased(context: Call, once: boolean, ports: Ports, signal: AbortSignal): Promise<string> {
+  await logRelease(context, once ? 'muster release --once' : 'muster release', signal);
 
   const reason = await startUnit(ports, signal);
   const released = once ? 'released for this start' : 'released';
@@ -83,11 +83,15 @@ async function startReleased(caller: Call, once: boolean, ports: Ports, signal: 
 }
 
 /** Records in the journal who released the node. */
-async function audit({ console, system, host, notice }: Call, command: string, signal: AbortSignal): Promise<void> {
+async function logRelease(
+  { console, system, host, notice }: Call,
+  command: string,
+  signal: AbortSignal,
+): Promise<void> {
   const { SUDO_USER: sudo, LOGNAME: name = 'root' } = console.environment;
   const text = `${sudo ?? name} released ${system.identity().host} (${command}), so it may rejoin the cluster`;
   const argv = ['systemd-cat', '--identifier=muster', '--priority=notice', 'echo', text];
-  const { exitCode } = await host.commands.run(argv, { timeout: logLimit, signal });
+  const { exitCode } = await host.commands.run(argv, { timeout: logTimeoutMs, signal });
   if (exitCode !== 0) notice('release-untold');
 }
 
@@ -101,7 +105,8 @@ async function startUnit({ systemd, clock }: Ports, signal: AbortSignal): Promis
   if (isUp(unit)) {
     const stop = await systemd.stop(bootUnit);
     if ('refused' in stop) return stop.refused.message;
-    if ((await within(stop.job.ended, stopLimit, clock, signal)) === timedOut) return 'its last run is still stopping';
+    if ((await within(stop.job.ended, stopTimeoutMs, clock, signal)) === timedOut)
+      return 'its last run is still stopping';
   }
 
   const start = await systemd.start(bootUnit);

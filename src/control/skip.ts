@@ -22,15 +22,15 @@ export const skipPath = (runtimeFolder: string): string => `${runtimeFolder}/${s
  * How long `muster skip` waits for the run to confirm the skip in its state file, which is written at most four times a
  * second.
  */
-const patience: Milliseconds = 5000;
-const pause: Milliseconds = 250;
+const confirmationTimeoutMs: Milliseconds = 5000;
+const pollIntervalMs: Milliseconds = 250;
 
 /**
  * Returns the report of the run in progress, and its pid and start time, by which a skip request addresses it. Throws
  * if no run is in progress.
  */
-export async function findCurrentRun(caller: Call): Promise<{ report: Report; key: RunKey }> {
-  const live = await readLiveRun(caller);
+export async function findCurrentRun(context: Call): Promise<{ report: Report; key: RunKey }> {
+  const live = await readLiveRun(context);
   if (live?.running) return { report: live.report, key: { pid: live.running.pid, startedAt: live.report.startedAt } };
 
   const last = live?.report.outcome
@@ -43,16 +43,16 @@ export async function findCurrentRun(caller: Call): Promise<{ report: Report; ke
  * Returns those named prerequisites that still block the run. Prints a notice for each of the others, such as one that
  * is already met.
  */
-export function chooseSkips(caller: Call, report: Report, names: readonly string[]): string[] {
+export function chooseSkips(context: Call, report: Report, names: readonly string[]): string[] {
   const settled = report.prerequisites.filter(
-    prerequisite => names.includes(prerequisite.name) && !isOpen(prerequisite),
+    prerequisite => names.includes(prerequisite.name) && !blocksRun(prerequisite),
   );
-  for (const prerequisite of settled) caller.notice('nothing-to-skip', { why: settledText(prerequisite) });
-  return leftToSkip(report, names);
+  for (const prerequisite of settled) context.notice('nothing-to-skip', { why: explainNothingToSkip(prerequisite) });
+  return listStillBlocking(report, names);
 }
 
 /** True if the run still waits for the prerequisite, or would end because of it. */
-function isOpen({ state, required }: ReportedPrerequisite): boolean {
+function blocksRun({ state, required }: ReportedPrerequisite): boolean {
   return state === 'unmet' || (required && (state === 'broken' || state === 'late'));
 }
 
@@ -60,8 +60,8 @@ function isOpen({ state, required }: ReportedPrerequisite): boolean {
  * Returns those named prerequisites that still block the run. Throws if a skip comes too late, because corosync was
  * started and no later service waits for that prerequisite.
  */
-function leftToSkip({ prerequisites, gateMs, events }: Report, names: readonly string[]): string[] {
-  const open = prerequisites.filter(prerequisite => names.includes(prerequisite.name) && isOpen(prerequisite));
+function listStillBlocking({ prerequisites, gateMs, events }: Report, names: readonly string[]): string[] {
+  const open = prerequisites.filter(prerequisite => names.includes(prerequisite.name) && blocksRun(prerequisite));
 
   const last = events.findLast(({ type }) => type === 'service-waiting' || type === 'service-requested');
   const awaited = last?.type === 'service-waiting' ? last.prerequisites : [];
@@ -77,24 +77,24 @@ function leftToSkip({ prerequisites, gateMs, events }: Report, names: readonly s
  * react in time.
  */
 export async function requestSkips(
-  caller: Call,
-  asked: readonly string[],
+  context: Call,
+  names: readonly string[],
   key: RunKey,
   signal: AbortSignal,
 ): Promise<Report> {
-  const { clock } = caller.host;
-  const until = clock.now() + patience;
+  const { clock } = context.host;
+  const until = clock.now() + confirmationTimeoutMs;
 
   for (;;) {
     // Write the request on every pass, because another `muster skip` may have overwritten the request file before the
     // run has read it.
-    await writeRequest(caller, asked, key);
-    await clock.sleep(pause, signal);
+    await writeRequest(context, names, key);
+    await clock.sleep(pollIntervalMs, signal);
 
-    const live = await readLiveRun(caller);
+    const live = await readLiveRun(context);
     if (live?.report.startedAt !== key.startedAt) throw new UserError('run-replaced');
 
-    const open = leftToSkip(live.report, asked);
+    const open = listStillBlocking(live.report, names);
     if (open.length === 0) return live.report;
     if (!live.running) throw new UserError('skip-refused', { names: joinNames(open), state: describeRun(live.report) });
     if (clock.now() >= until)
@@ -103,28 +103,28 @@ export async function requestSkips(
 }
 
 /** Adds the request to the file, and keeps the requests of others for the same run. */
-async function writeRequest(caller: Call, asked: readonly string[], key: RunKey): Promise<void> {
-  const file = skipPath(caller.runtime);
+async function writeRequest(context: Call, names: readonly string[], key: RunKey): Promise<void> {
+  const file = skipPath(context.runtime);
   try {
-    const others = parseSkips(await caller.host.files.read(file), key).filter(({ name }) => !asked.includes(name));
-    const own = asked.map(name => ({ name, by: whoAsks(caller) }));
-    await caller.host.files.write(file, writeSkips(key, [...others, ...own]));
+    const others = parseSkips(await context.host.files.read(file), key).filter(({ name }) => !names.includes(name));
+    const own = names.map(name => ({ name, by: whoAsks(context) }));
+    await context.host.files.write(file, writeSkips(key, [...others, ...own]));
   } catch (error) {
     throw new UserError('skip-unwritable', { file, reason: messageOf(error) });
   }
 }
 
 /**
- * Watches the request file of `muster skip`, and passes its requests to the current run until `over` aborts. An
+ * Watches the request file of `muster skip`, and passes its requests to the current run until `runEnded` aborts. An
  * unreadable file counts as no request.
  */
-export function followSkips(caller: Call, orders: Orders, key: RunKey, over: AbortSignal): void {
+export function followSkips(context: Call, requests: Orders, key: RunKey, runEnded: AbortSignal): void {
   const passOn = oneAtATime(async () => {
-    const text = await caller.host.files.read(skipPath(caller.runtime)).catch(logError);
-    if (over.aborted) return;
-    for (const { name, by } of parseSkips(text, key)) orders.give({ is: 'skip', name, by });
+    const text = await context.host.files.read(skipPath(context.runtime)).catch(logError);
+    if (runEnded.aborted) return;
+    for (const { name, by } of parseSkips(text, key)) requests.give({ is: 'skip', name, by });
   });
-  caller.host.files.watch(skipPath(caller.runtime), passOn, over, { mounts: false });
+  context.host.files.watch(skipPath(context.runtime), passOn, runEnded, { mounts: false });
 }
 
 /** Names the user who runs this command, for the report. Behind sudo, that is the user who called sudo. */
@@ -134,7 +134,7 @@ export function whoAsks({ console, system }: Call): string {
   return behindSudo === undefined ? 'root' : `${printable(behindSudo.slice(0, 64))} (sudo)`;
 }
 
-function settledText({ name, state }: ReportedPrerequisite): string {
+function explainNothingToSkip({ name, state }: ReportedPrerequisite): string {
   if (state === 'met') return `${name} is already met, so there is nothing to skip`;
   if (state === 'skipped') return `${name} is already skipped`;
   return `${name} is optional, and the run has stopped waiting for it`;

@@ -29,7 +29,7 @@ import { endBootRun } from './take-lock.ts';
  */
 const usualServices = ['corosync.service', 'corosync-qdevice.service', 'pacemaker.service', 'pcsd.service'];
 
-export interface StopRequest extends StopTerms {
+interface NodeStopRequest extends StopTerms {
   readonly services: Services;
   readonly dryRun: boolean;
   readonly force: boolean;
@@ -56,18 +56,18 @@ interface Survey {
  * Returns the services of muster.yaml. If that is invalid, it returns corosync, corosync-qdevice, pacemaker and pcsd,
  * because a mistake must not prevent a stop.
  */
-export async function servicesToStop(caller: Call): Promise<Services> {
-  const { config, diagnostics, sources } = await load(caller);
+export async function servicesToStop(context: Call): Promise<Services> {
+  const { config, diagnostics, sources } = await load(context);
   if (config) return config.services;
-  caller.complain(printDiagnostics(diagnostics, sources));
-  caller.notice('usual-services', { units: usualServices.toReversed().join(', ') });
+  context.complain(printDiagnostics(diagnostics, sources));
+  context.notice('usual-services', { units: usualServices.toReversed().join(', ') });
   return usualServices.map(unit => ({ unit, evenIfHeld: unit === pcsd }));
 }
 
 /** Stops the services in reverse order, unless that would harm the cluster. */
 export async function stopNode(
-  caller: Call,
-  request: StopRequest,
+  context: Call,
+  request: NodeStopRequest,
   ports: Ports,
   signal: AbortSignal,
 ): Promise<StopResult> {
@@ -75,80 +75,82 @@ export async function stopNode(
   const strict = request.strict && !request.force;
   // Remove the cluster daemons' start jobs that are still queued from the boot, behind muster-gate.service. Otherwise
   // they could start the cluster after `muster down`.
-  const takeBootJobs = async () => {
-    if (!dryRun && caller.bus === 'system') await keepClusterDown(services, ports, { isBrief: true });
+  const parkBootJobs = async () => {
+    if (!dryRun && context.bus === 'system') await keepClusterDown(services, ports, { isBrief: true });
   };
   // `--strict` may refuse while the boot waits, and must then leave that boot as it is.
-  if (!strict) await takeBootJobs();
+  if (!strict) await parkBootJobs();
 
   const before = await surveyServices(services, ports);
   const running = before.stuck ? [...before.running, before.stuck.unit] : before.running;
-  const assessed = await assessStop(caller, { ...request, strict, running }, ports, signal);
-  const refusal = await refusalOf(caller, request, assessed, () => objectionsToStop(ports, signal));
+  const assessed = await assessStop(context, { ...request, strict, running }, ports, signal);
+  const refusal = await confirmOrRefuse(context, request, assessed, () => objectionsToStop(ports, signal));
   // A refused stop exits with the status for a failure, not for wrong usage, because the command line was valid.
   if (refusal) return { ...assessed, objections: refusal, exitCode: exitStatus.failure };
 
-  if (strict) await takeBootJobs();
-  if (!dryRun) await withdrawBootUnit(caller, ports);
+  if (strict) await parkBootJobs();
+  if (!dryRun) await withdrawBootUnit(context, ports);
   const survey = strict ? await surveyServices(services, ports) : before;
-  if (survey.isAllDown) return { ...assessed, ...reportAllDown(caller, survey) };
-  if (dryRun) return { ...assessed, ...describeStop(caller, survey) };
-  return { ...assessed, ...(await performStop(caller, survey, ports, signal)) };
+  if (survey.isAllDown) return { ...assessed, ...reportAllDown(context, survey) };
+  if (dryRun) return { ...assessed, ...describeStop(context, survey) };
+  return { ...assessed, ...(await performStop(context, survey, ports, signal)) };
 }
 
 /** Says what the stop would do, and asks if need be. Returns the objections if nothing may be stopped. */
-async function refusalOf(
-  caller: Call,
-  { force, dryRun, mayStop, strict }: StopRequest,
+async function confirmOrRefuse(
+  context: Call,
+  { force, dryRun, mayStop, strict }: NodeStopRequest,
   { objections, nextBoot, losses = [], doubt }: Assessment,
   checkAgain: () => Promise<readonly Objection[]>,
 ): Promise<readonly Objection[] | undefined> {
   const unwanted = unaccepted(losses, mayStop);
   const isObjected = objections.some(({ code }) => code === 'resources');
-  printLosses(caller, isObjected ? losses.filter(loss => !unwanted.includes(loss)) : losses);
-  if (doubt !== undefined) caller.notice('scheduler-silent', { reason: doubt });
+  printLosses(context, isObjected ? losses.filter(loss => !unwanted.includes(loss)) : losses);
+  if (doubt !== undefined) context.notice('scheduler-silent', { reason: doubt });
 
   // `--force` overrides every reason not to stop. There is no option for each reason, because users would just copy
   // those from their last command.
-  if (objections.length > 0 && !force) return refuse(caller, objections);
-  if (objections.length > 0) printObjections(caller, labelled('harm-overridden'), objections);
-  if (nextBoot) warnOfNextBoot(caller, nextBoot, strict);
+  if (objections.length > 0 && !force) return refuse(context, objections);
+  if (objections.length > 0) printObjections(context, labelled('harm-overridden'), objections);
+  if (nextBoot) warnOfNextBoot(context, nextBoot, strict);
 
-  const { confirm } = caller.console;
+  const { confirm } = context.console;
   if (unwanted.length === 0 || force || dryRun || confirm === undefined) return undefined;
   if (!(await confirm('Stop this node anyway? [y/N] '))) {
-    caller.error('stop-declined');
+    context.error('stop-declined');
     return [asObjection(unwanted)];
   }
   // Another node may have left while the question was open.
   const later = await checkAgain();
-  return later.length > 0 ? refuse(caller, later) : undefined;
+  return later.length > 0 ? refuse(context, later) : undefined;
 }
 
 /** Taking the lock ends a boot that still waits. So `--strict` must refuse before that if the node would not return. */
-export async function refuseInBoot(caller: Call, ports: Ports, signal: AbortSignal): Promise<StopResult | undefined> {
-  if (caller.bus === 'user' || (await ports.systemd.unit(bootUnit)).activeState !== 'activating') return undefined;
-  const assessment = await assessStop(caller, { strict: true, mayStop: [], running: [] }, ports, signal);
+export async function refuseInBoot(context: Call, ports: Ports, signal: AbortSignal): Promise<StopResult | undefined> {
+  if (context.bus === 'user' || (await ports.systemd.unit(bootUnit)).activeState !== 'activating') return undefined;
+  const assessment = await assessStop(context, { strict: true, mayStop: [], running: [] }, ports, signal);
   if (assessment.objections.length === 0) return undefined;
-  return { ...assessment, objections: refuse(caller, assessment.objections), exitCode: exitStatus.failure };
+  return { ...assessment, objections: refuse(context, assessment.objections), exitCode: exitStatus.failure };
 }
 
-function printLosses(caller: Call, losses: readonly Loss[]): void {
-  if (losses.length > 0) printObjections(caller, labelled('resources-would-stop'), [asObjection(losses)]);
+function printLosses(context: Call, losses: readonly Loss[]): void {
+  if (losses.length > 0) printObjections(context, labelled('resources-would-stop'), [asObjection(losses)]);
 }
 
 async function surveyServices(services: Services, ports: Ports): Promise<Survey> {
   const units = services.map(({ unit }) => unit);
   const states = await ports.systemd.list(units);
-  const stuck = (await Promise.all(states.map(state => asStuck(state, ports)))).find(service => service !== undefined);
+  const stuck = (await Promise.all(states.map(state => checkLeftoverProcesses(state, ports)))).find(
+    service => service !== undefined,
+  );
   const running = states.filter(state => !isDown(state)).map(({ name }) => name);
   return { units, states, running, stuck, isAllDown: running.length === 0 && !stuck };
 }
 
-function refuse(caller: Call, objections: readonly Objection[]): readonly Objection[] {
+function refuse(context: Call, objections: readonly Objection[]): readonly Objection[] {
   // Do not suggest `--force` while dlm locks are in use, because the cluster would then certainly fence this node.
   const anyway = objections.some(({ code }) => code === 'locks') ? [] : ['to stop anyway: muster down --force'];
-  printObjections(caller, labelled('would-harm', { done: 'stopped' }), objections, ...anyway);
+  printObjections(context, labelled('would-harm', { done: 'stopped' }), objections, ...anyway);
   return objections;
 }
 
@@ -156,14 +158,14 @@ function refuse(caller: Call, objections: readonly Objection[]): readonly Object
  * Makes sure that neither muster.service nor muster-fallback.service starts the cluster again, and that muster.service
  * does not stay active.
  */
-async function withdrawBootUnit(caller: Call, ports: Ports): Promise<void> {
+async function withdrawBootUnit(context: Call, ports: Ports): Promise<void> {
   // Stop a muster.service that is still starting or waiting for its restart, because it would start the cluster again.
-  if (await endBootRun(ports)) caller.notice('boot-run-ended');
-  if (caller.bus === 'user') return;
+  if (await endBootRun(ports)) context.notice('boot-run-ended');
+  if (context.bus === 'user') return;
 
   // Report `ended` on behalf of muster.service, so that muster-fallback.service does not start the cluster if
   // muster.service could not run.
-  caller.system.giveSign('ended', (await ports.systemd.unit(bootUnit)).invocationId);
+  context.system.giveSign('ended', (await ports.systemd.unit(bootUnit)).invocationId);
   await removeLoginMessage(ports);
 
   // Stop muster.service, because `systemctl start muster` does nothing while it is active. Units that require it keep
@@ -174,23 +176,23 @@ async function withdrawBootUnit(caller: Call, ports: Ports): Promise<void> {
 
 type Done = Pick<StopResult, 'exitCode' | 'services'>;
 
-function reportAllDown(caller: Call, { units, states }: Survey): Done {
-  caller.say(`nothing to stop, because ${units.join(', ')} ${units.length === 1 ? 'is' : 'are'} down`);
+function reportAllDown(context: Call, { units, states }: Survey): Done {
+  context.say(`nothing to stop, because ${units.join(', ')} ${units.length === 1 ? 'is' : 'are'} down`);
   return { exitCode: exitStatus.success, services: states.toReversed().map(wasDown) };
 }
 
 /** Says what a stop would do, for a dry run. */
-function describeStop(caller: Call, { running, stuck }: Survey): Done {
-  if (stuck) return reportResults(caller, [stuck]);
+function describeStop(context: Call, { running, stuck }: Survey): Done {
+  if (stuck) return reportResults(context, [stuck]);
 
-  caller.say(`muster down would stop ${running.toReversed().join(', then ')}`);
+  context.say(`muster down would stop ${running.toReversed().join(', then ')}`);
   return { exitCode: exitStatus.success };
 }
 
-async function performStop(caller: Call, { units }: Survey, ports: Ports, signal: AbortSignal): Promise<Done> {
-  const services = await stopServices(caller, units, ports, signal);
-  const done = reportResults(caller, services);
-  if (done.exitCode === exitStatus.success && units.includes(pcsd)) await awaitPcsdRuby(caller, ports, signal);
+async function performStop(context: Call, { units }: Survey, ports: Ports, signal: AbortSignal): Promise<Done> {
+  const services = await stopServices(context, units, ports, signal);
+  const done = reportResults(context, services);
+  if (done.exitCode === exitStatus.success && units.includes(pcsd)) await awaitPcsdRuby(context, ports, signal);
   return done;
 }
 
@@ -198,14 +200,14 @@ async function performStop(caller: Call, { units }: Survey, ports: Ports, signal
  * Waits for pcsd's helper pcsd-ruby to stop. It can miss SIGTERM, and a reboot would then hang silently until its
  * timeout. muster waits for it last, so that it does not delay the cluster's stop.
  */
-async function awaitPcsdRuby(caller: Call, ports: Ports, signal: AbortSignal): Promise<void> {
+async function awaitPcsdRuby(context: Call, ports: Ports, signal: AbortSignal): Promise<void> {
   const [state] = await ports.systemd.list([pcsdRuby]);
-  if (state?.activeState === 'deactivating') await stopServices(caller, [pcsdRuby], ports, signal);
+  if (state?.activeState === 'deactivating') await stopServices(context, [pcsdRuby], ports, signal);
 }
 
-function reportResults(caller: Call, services: readonly StoppedService[]): Done {
+function reportResults(context: Call, services: readonly StoppedService[]): Done {
   const failed = services.find(({ result }) => result === 'failed');
-  if (failed) caller.error('stop-failed', failed);
+  if (failed) context.error('stop-failed', failed);
   return { exitCode: failed ? exitStatus.failure : exitStatus.success, services };
 }
 
@@ -213,19 +215,19 @@ function reportResults(caller: Call, services: readonly StoppedService[]): Done 
  * Warns if the node would not start after a reboot, because a reboot often follows `muster down`. The stop continues,
  * because it may be urgent.
  */
-function warnOfNextBoot(caller: Call, nextBoot: NextBoot, strict: boolean): void {
-  if (strict && nextBoot.outcome === 'unknown') caller.console.err(renderNextBoot(nextBoot, caller.errStyle));
-  if (nextBoot.outcome === 'disabled') caller.say(`after a reboot ${nextBoot.summary}; see: muster plan`);
+function warnOfNextBoot(context: Call, nextBoot: NextBoot, strict: boolean): void {
+  if (strict && nextBoot.outcome === 'unknown') context.console.err(renderNextBoot(nextBoot, context.errStyle));
+  if (nextBoot.outcome === 'disabled') context.say(`after a reboot ${nextBoot.summary}; see: muster plan`);
   if (!isAlarming(nextBoot)) return;
-  caller.notice('would-not-return');
-  caller.console.err(renderNextBoot(nextBoot, caller.errStyle));
+  context.notice('would-not-return');
+  context.console.err(renderNextBoot(nextBoot, context.errStyle));
 }
 
 /**
  * Reports a unit's stop as failed if systemd shows the unit as down but its processes may remain. muster must then
  * leave running the services that those processes depend on.
  */
-async function asStuck(state: UnitState, ports: Ports): Promise<StoppedService | undefined> {
+async function checkLeftoverProcesses(state: UnitState, ports: Ports): Promise<StoppedService | undefined> {
   const detail = isDown(state) ? await leftOf(state, ports) : undefined;
   return detail === undefined ? undefined : { unit: state.name, result: 'failed', tookMs: null, detail };
 }

@@ -24,39 +24,39 @@ export function stopSignal(system: Call['system']): AbortSignal {
 }
 
 /** Returns the exit status if a signal has ended the stop, and throws any other error. */
-export function endInterrupted(caller: Call, error: unknown, command: string): number {
+export function endInterrupted(context: Call, error: unknown, command: string): number {
   if (!(error instanceof Stopped)) throw error;
-  caller.error('stop-interrupted', { command });
+  context.error('stop-interrupted', { command });
   return exitCodeOf('interrupted', error.cause);
 }
 
 /**
- * Prints each reason why a stop would harm the cluster, with its remedy. `first` is the heading, and `last` are closing
+ * Prints each reason why a stop would harm the cluster, with its remedy. `heading` is the heading, and `closingLines` are closing
  * lines.
  */
 export function printObjections(
-  caller: Call,
-  first: string,
+  context: Call,
+  heading: string,
   objections: readonly Objection[],
-  ...last: string[]
+  ...closingLines: string[]
 ): void {
-  const { columns } = caller.errStyle;
+  const { columns } = context.errStyle;
   const lines = objections.flatMap(({ code, message, remedy }) => [
     `  ${code}: ${message}`,
     ...(remedy === '' ? [] : wrapSteps('    -> ', remedy, columns)),
   ]);
-  caller.complain([`muster: ${first}`, ...lines, ...last].join('\n'));
+  context.complain([`muster: ${heading}`, ...lines, ...closingLines].join('\n'));
 }
 
 /** Stops the units in reverse order, and prints each step. */
 export function stopServices(
-  caller: Call,
+  context: Call,
   units: readonly string[],
   ports: Ports,
   signal: AbortSignal,
 ): Promise<readonly StoppedService[]> {
-  const allowSuspend = holdSuspend(caller, 'the stop has ended');
-  return stopInOrder(units, ports, step => printStep(caller.say, step), signal).finally(allowSuspend);
+  const allowSuspend = holdSuspend(context, 'the stop has ended');
+  return stopInOrder(units, ports, step => printStep(context.say, step), signal).finally(allowSuspend);
 }
 
 function printStep(say: (line: string) => void, step: StopStep): void {

@@ -6,13 +6,13 @@ import { labelled } from '../messages/catalogue.ts';
 import type { Call } from '../cli/call.ts';
 
 /**
- * Ignores Ctrl-Z until the returned function is called. The first Ctrl-Z prints a notice, in which `end` says how long
+ * Ignores Ctrl-Z until the returned function is called. The first Ctrl-Z prints a notice, in which `untilText` says how long
  * this lasts. A suspended muster could leave corosync without pacemaker, and other nodes might fence this one.
  */
-export function holdSuspend({ system, console }: Call, end: string): () => void {
+export function holdSuspend({ system, console }: Call, untilText: string): () => void {
   let hasExplained = false;
   return system.refuseSuspend(() => {
-    if (!hasExplained) console.err(`muster: ${labelled('suspend-refused', { end })}\n`);
+    if (!hasExplained) console.err(`muster: ${labelled('suspend-refused', { end: untilText })}\n`);
     hasExplained = true;
   });
 }
@@ -21,14 +21,14 @@ export function holdSuspend({ system, console }: Call, end: string): () => void 
  * Returns a listener for run events that disables Ctrl-Z while corosync may run without pacemaker, as after pacemaker
  * has failed. The first start needs no such protection, because systemd starts both in one transaction.
  */
-export function holdHalfWay(caller: Call, { services }: Config): EventSink | undefined {
+export function holdHalfWay(context: Call, { services }: Config): EventSink | undefined {
   if (!services.some(({ unit }) => unit === pacemaker)) return undefined;
 
   let allowSuspend: (() => void) | undefined;
   return event => {
-    if (beginsHalfWay(event)) {
-      allowSuspend ??= holdSuspend(caller, 'pacemaker is started');
-    } else if (endsHalfWay(event)) {
+    if (mayLeaveCorosyncAlone(event)) {
+      allowSuspend ??= holdSuspend(context, 'pacemaker is started');
+    } else if (makesSuspendSafe(event)) {
       allowSuspend?.();
       allowSuspend = undefined;
     }
@@ -36,7 +36,7 @@ export function holdHalfWay(caller: Call, { services }: Config): EventSink | und
 }
 
 /** True if this event may leave corosync running without pacemaker, so that muster must ignore Ctrl-Z from now on. */
-function beginsHalfWay(event: RunEvent): boolean {
+function mayLeaveCorosyncAlone(event: RunEvent): boolean {
   switch (event.type) {
     case 'service-stopping':
       return true;
@@ -53,7 +53,7 @@ function beginsHalfWay(event: RunEvent): boolean {
  * True if this event makes Ctrl-Z safe again: pacemaker is starting or active, all services have stopped, or the run is
  * over.
  */
-function endsHalfWay(event: RunEvent): boolean {
+function makesSuspendSafe(event: RunEvent): boolean {
   switch (event.type) {
     case 'stack-retry':
     case 'run-ended':

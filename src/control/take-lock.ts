@@ -31,24 +31,24 @@ const holderSchema = z.object({
 /**
  * The lock that lets this process change the node. `waited` is true if it first had to wait for another muster process.
  */
-type Held = Extract<Lock, { acquired: true }> & { readonly waited?: boolean };
+type HeldLock = Extract<Lock, { acquired: true }> & { readonly waited?: boolean };
 type Verb = 'up' | 'down' | 'release';
 
 /**
  * Takes the lock that lets only one muster process change the node. If muster.service holds it but only waits for
  * prerequisites, this command takes over. muster.service resumes afterwards, except after `muster down`.
  */
-export async function takeLock(caller: Call, verb: Verb): Promise<Held> {
-  const lock = await tryRunLock(caller, verb);
+export async function takeLock(context: Call, verb: Verb): Promise<HeldLock> {
+  const lock = await tryRunLock(context, verb);
   if (lock.acquired) return lock;
 
-  const { holder, trigger } = readHolder(lock.holder);
-  const isOfBoot = trigger === 'boot' && caller.bus === 'system';
-  const own = isOfBoot ? await caller.withPorts(ports => takeOver(caller, ports, verb)) : undefined;
+  const { holder, trigger } = parseHolder(lock.holder);
+  const isOfBoot = trigger === 'boot' && context.bus === 'system';
+  const own = isOfBoot ? await context.withPorts(ports => takeOver(context, ports, verb)) : undefined;
   if (!own?.acquired) throw new UserError('run-in-progress', { holder });
 
-  if (verb === 'down') caller.notice('boot-run-ended');
-  else caller.notice('boot-run-put-off', { holder });
+  if (verb === 'down') context.notice('boot-run-ended');
+  else context.notice('boot-run-put-off', { holder });
   return own;
 }
 
@@ -56,7 +56,7 @@ export async function takeLock(caller: Call, verb: Verb): Promise<Held> {
  * Takes the lock from a waiting muster.service by stopping that unit, and starts it again except for `muster down`.
  * Unlike a failure, a stop triggers no alert hooks.
  */
-async function takeOver(caller: Call, ports: Ports, verb: Verb): Promise<Lock | undefined> {
+async function takeOver(context: Call, ports: Ports, verb: Verb): Promise<Lock | undefined> {
   const [gate, ...daemons] = await ports.systemd.list([gateUnit, ...clusterDaemons]);
   // The boot queues start jobs for the cluster daemons, which wait behind muster-gate.service. Such a job does not mean
   // that muster has started a daemon, so this command may still take over.
@@ -66,7 +66,7 @@ async function takeOver(caller: Call, ports: Ports, verb: Verb): Promise<Lock | 
   if (!hasStopped) return undefined;
 
   try {
-    return await tryRunLock(caller, verb);
+    return await tryRunLock(context, verb);
   } finally {
     // Start muster.service again, because it was stopped only to free muster's lock. That is safe even if another
     // process got the lock, because the service waits for it.
@@ -78,43 +78,43 @@ async function takeOver(caller: Call, ports: Ports, verb: Verb): Promise<Lock | 
  * How long muster.service waits before it tries again to take muster's lock. The pause is long, because each try
  * starts a `flock` process.
  */
-const pause: Milliseconds = 5000;
+const retryIntervalMs: Milliseconds = 5000;
 /** How often a boot tries again if locking itself fails, for example without memory for a new process. */
-const mostFailures = 12;
+const maxFailures = 12;
 
 /**
  * Takes the lock for `muster up`. muster.service waits for a typed `muster up` that holds it, because that one may fail
  * and nothing else would retry. It gives up if `muster down` holds the lock.
  */
-export async function takeLockToStart(caller: Call, ports: Ports): Promise<Held> {
-  if (!caller.atBoot) return takeLock(caller, 'up');
+export async function takeLockToStart(context: Call, ports: Ports): Promise<HeldLock> {
+  if (!context.atBoot) return takeLock(context, 'up');
 
   let waited = false;
   using waiting = scope();
   for (let failures = 0; ;) {
-    const lock = await tryRunLock(caller, 'up').catch((error: unknown) => {
-      if (++failures >= mostFailures) throw error;
+    const lock = await tryRunLock(context, 'up').catch((error: unknown) => {
+      if (++failures >= maxFailures) throw error;
     });
     if (lock?.acquired) return { ...lock, waited };
 
-    const other = lock ? readHolder(lock.holder) : undefined;
+    const other = lock ? parseHolder(lock.holder) : undefined;
     if (other?.verb === 'down') throw new UserError('run-in-progress', other);
     if (other && !waited) {
-      caller.notice('run-awaited', other);
-      void giveSignsOfLife(caller.system.giveSign, ports, waiting.signal);
+      context.notice('run-awaited', other);
+      void giveSignsOfLife(context.system.giveSign, ports, waiting.signal);
       letBootEnd(ports);
-      await caller.system.notify?.([`STATUS=waiting for another run to finish (${other.holder})`]);
+      await context.system.notify?.([`STATUS=waiting for another run to finish (${other.holder})`]);
       waited = true;
     }
-    await ports.clock.sleep(pause, new AbortController().signal);
+    await ports.clock.sleep(retryIntervalMs, new AbortController().signal);
   }
 }
 
-function tryRunLock(caller: Call, verb: Verb): Promise<Lock> {
-  const { pid, trigger } = caller.system.identity();
-  const since = caller.host.clock.wallTime().toISOString();
+function tryRunLock(context: Call, verb: Verb): Promise<Lock> {
+  const { pid, trigger } = context.system.identity();
+  const since = context.host.clock.wallTime().toISOString();
   // units/muster-fallback finds the process only if this text begins with `{"pid":`, so that key must come first.
-  return tryLock(caller.system, `${caller.runtime}/lock`, JSON.stringify({ pid, verb, trigger, since }));
+  return tryLock(context.system, `${context.runtime}/lock`, JSON.stringify({ pid, verb, trigger, since }));
 }
 
 /**
@@ -129,7 +129,7 @@ export async function tryLock(system: System, path: string, holder: string): Pro
   }
 }
 
-function readHolder(text: string): Partial<z.infer<typeof holderSchema>> & { readonly holder: string } {
+function parseHolder(text: string): Partial<z.infer<typeof holderSchema>> & { readonly holder: string } {
   const { data } = holderSchema.safeParse(parseJson(text));
   // The lock file has no readable description: its holder has not written one yet, or is another version of muster.
   if (!data) return { holder: 'an unknown process' };
@@ -138,7 +138,7 @@ function readHolder(text: string): Partial<z.infer<typeof holderSchema>> & { rea
 }
 
 /** How long to wait for muster.service to stop. If it hangs on a disk, systemd kills it within two minutes. */
-const stopLimit: Milliseconds = 150_000;
+const stopTimeoutMs: Milliseconds = 150_000;
 
 /**
  * Cancels the start job of muster.service, so that the boot and units with After=muster.service go on while muster
@@ -161,5 +161,5 @@ export async function endBootRun({ systemd, clock }: Ports): Promise<boolean> {
   if (own.job) await systemd.cancel(own.job.id);
   const stop = await systemd.stop(bootUnit);
   if ('refused' in stop) return false;
-  return (await within(stop.job.ended, stopLimit, clock, new AbortController().signal)) !== timedOut;
+  return (await within(stop.job.ended, stopTimeoutMs, clock, new AbortController().signal)) !== timedOut;
 }

@@ -21,7 +21,7 @@ import {
 import { canFail, seededRandom } from './virtual-node.ts';
 
 /** The most simulated runs that muster spends on simplifying the scenario behind one outcome. */
-const mostTries = 100;
+const maxShrinkRuns = 100;
 
 export interface Exploration {
   readonly runs: number;
@@ -34,7 +34,7 @@ export interface Exploration {
   readonly longest: { readonly scenario: Scenario; readonly durationMs: Milliseconds } | undefined;
 }
 
-export interface ExploredOutcome {
+interface ExploredOutcome {
   readonly outcome: string;
   readonly exitCode: number;
   /** muster's explanation of this outcome, taken from the report of the simplest scenario that causes it. */
@@ -60,7 +60,7 @@ export async function explore(
   for (let index = 0; index < count; index += 1) {
     const scenario = randomScenario(config, random);
     const report = await play(scenario);
-    const key = signatureOf(report);
+    const key = getOutcomeKey(report);
     const before = found.get(key);
     if (before) before.count += 1;
     else found.set(key, { count: 1, scenario });
@@ -71,7 +71,7 @@ export async function explore(
 
   const endings: ExploredOutcome[] = [];
   for (const [key, { count, scenario }] of found) {
-    const smallest = await shrink(scenario, async candidate => signatureOf(await play(candidate)) === key);
+    const smallest = await shrink(scenario, async candidate => getOutcomeKey(await play(candidate)) === key);
     const { outcome, exitCode, reason } = await play(smallest);
     endings.push({ outcome: outcome ?? '', exitCode: exitCode ?? 0, reason, count, scenario: smallest });
   }
@@ -82,7 +82,7 @@ export async function explore(
  * Returns a key that groups simulated runs by their outcome and by the prerequisite or service that failed. Runs with
  * several failures share one key, because otherwise every combination would be listed separately.
  */
-function signatureOf({ outcome, prerequisites, services }: Report): string {
+function getOutcomeKey({ outcome, prerequisites, services }: Report): string {
   const missing = prerequisites
     .filter(({ state }) => state === 'late' || state === 'broken')
     .map(({ name, state }) => `${name} ${state}`);
@@ -96,7 +96,7 @@ function oneOrSeveral(names: readonly string[]): readonly string[] {
 
 /**
  * Removes and simplifies the failures of a scenario for as long as the simulated run still ends the same way. Gives up
- * after `mostTries` runs.
+ * after `maxShrinkRuns` runs.
  */
 async function shrink(scenario: Scenario, endsTheSame: (scenario: Scenario) => Promise<boolean>): Promise<Scenario> {
   let smallest = scenario;
@@ -104,7 +104,7 @@ async function shrink(scenario: Scenario, endsTheSame: (scenario: Scenario) => P
   search: for (;;) {
     for (const simpler of simplerScenarios(smallest)) {
       tries += 1;
-      if (tries > mostTries) return smallest;
+      if (tries > maxShrinkRuns) return smallest;
       if (!(await endsTheSame(simpler))) continue;
       smallest = simpler;
       continue search;
@@ -134,7 +134,7 @@ export function randomScenario(config: Config, random: Random): Scenario {
   const courses = prerequisites
     .map(({ name, spec }): [string, Course] => [
       name,
-      chance(badness) ? randomCourse(random, time(1.2 * deadline), canFail(spec)) : metAtOnce,
+      chance(badness) ? randomTimeline(random, time(1.2 * deadline), canFail(spec)) : metAtOnce,
     ])
     .filter(([, course]) => course !== metAtOnce);
   const serviceCourses = services
@@ -156,7 +156,7 @@ export function randomScenario(config: Config, random: Random): Scenario {
   };
 }
 
-function randomCourse(random: Random, at: Milliseconds, hasUnit: boolean): Course {
+function randomTimeline(random: Random, at: Milliseconds, hasUnit: boolean): Course {
   const kind = random();
   if (kind < 0.1) return never;
   if (kind < 0.25) return flapping(100 + Math.round(random() * 10_000));
@@ -190,24 +190,23 @@ function randomGap(
  * one, and then a simpler form of each fault.
  */
 export function* simplerScenarios(scenario: Scenario): Generator<Scenario> {
-  const mishaps = mishapsOf(scenario);
-  if (mishaps.length > 0) yield compose([]);
-  if (mishaps.length > 1) {
-    for (const mishap of mishaps) yield compose([mishap]);
-    if (mishaps.length > 2) for (const mishap of mishaps) yield compose(mishaps.filter(other => other !== mishap));
+  const faults = listFaults(scenario);
+  if (faults.length > 0) yield compose([]);
+  if (faults.length > 1) {
+    for (const fault of faults) yield compose([fault]);
+    if (faults.length > 2) for (const fault of faults) yield compose(faults.filter(other => other !== fault));
   }
-  for (const mishap of mishaps)
-    for (const simpler of simplerMishaps(mishap))
-      yield compose(mishaps.map(other => (other === mishap ? simpler : other)));
+  for (const fault of faults)
+    for (const simpler of simplerFaults(fault)) yield compose(faults.map(other => (other === fault ? simpler : other)));
 }
 
 /** One thing that goes wrong in a scenario, or otherwise differs from the default. */
-type Mishap =
+type Fault =
   | { readonly of: 'prerequisite'; readonly name: string; readonly course: Course }
   | { readonly of: 'service'; readonly unit: string; readonly course: ServiceCourse }
   | { readonly of: 'node'; readonly what: Partial<Scenario> };
 
-function mishapsOf({ prerequisites, services, cluster, shutdownAt, interruptAt, bus, seed }: Scenario): Mishap[] {
+function listFaults({ prerequisites, services, cluster, shutdownAt, interruptAt, bus, seed }: Scenario): Fault[] {
   const node: Partial<Scenario>[] = [
     ...(cluster === fairWeather.cluster ? [] : [{ cluster }]),
     ...(shutdownAt === undefined ? [] : [{ shutdownAt }]),
@@ -216,41 +215,41 @@ function mishapsOf({ prerequisites, services, cluster, shutdownAt, interruptAt, 
     ...(seed === fairWeather.seed ? [] : [{ seed }]),
   ];
   return [
-    ...[...prerequisites].map(([name, course]): Mishap => ({ of: 'prerequisite', name, course })),
-    ...[...services].map(([unit, course]): Mishap => ({ of: 'service', unit, course })),
-    ...node.map((what): Mishap => ({ of: 'node', what })),
+    ...[...prerequisites].map(([name, course]): Fault => ({ of: 'prerequisite', name, course })),
+    ...[...services].map(([unit, course]): Fault => ({ of: 'service', unit, course })),
+    ...node.map((what): Fault => ({ of: 'node', what })),
   ];
 }
 
-function compose(mishaps: readonly Mishap[]): Scenario {
+function compose(faults: readonly Fault[]): Scenario {
   const scenario = Object.assign(
     {},
     fairWeather,
-    ...mishaps.map(fault => (fault.of === 'node' ? fault.what : {})),
+    ...faults.map(fault => (fault.of === 'node' ? fault.what : {})),
   ) as Scenario;
   return {
     ...scenario,
-    prerequisites: new Map(mishaps.flatMap(fault => (fault.of === 'prerequisite' ? [[fault.name, fault.course]] : []))),
-    services: new Map(mishaps.flatMap(fault => (fault.of === 'service' ? [[fault.unit, fault.course]] : []))),
+    prerequisites: new Map(faults.flatMap(fault => (fault.of === 'prerequisite' ? [[fault.name, fault.course]] : []))),
+    services: new Map(faults.flatMap(fault => (fault.of === 'service' ? [[fault.unit, fault.course]] : []))),
   };
 }
 
-function* simplerMishaps(mishap: Mishap): Generator<Mishap> {
-  switch (mishap.of) {
+function* simplerFaults(fault: Fault): Generator<Fault> {
+  switch (fault.of) {
     case 'prerequisite':
-      for (const course of simplerCourses(mishap.course)) yield { ...mishap, course };
+      for (const course of simplerTimelines(fault.course)) yield { ...fault, course };
       return;
     case 'service':
-      for (const course of simplerServices(mishap.course)) yield { ...mishap, course };
+      for (const course of simplerServices(fault.course)) yield { ...fault, course };
       return;
     case 'node':
       for (const key of ['shutdownAt', 'interruptAt'] as const)
-        for (const at of rounderTimes(mishap.what[key] ?? 0)) yield { of: 'node', what: { [key]: at } };
+        for (const at of rounderTimes(fault.what[key] ?? 0)) yield { of: 'node', what: { [key]: at } };
       return;
   }
 }
 
-function* simplerCourses(course: Course): Generator<Course> {
+function* simplerTimelines(course: Course): Generator<Course> {
   if (course.length > 0) yield [];
   if (course.length > 2) yield course.slice(course[course.length - 2]?.met === true ? -2 : -1);
   if (course.length > 1) yield course.slice(0, -1);

@@ -62,7 +62,7 @@ export async function rehearse(config: Config, scenario: Scenario, options: Rehe
       identity: { host, bootId: 'rehearsal', trigger: 'rehearsal', pid: 0, version },
       dryRun: false,
       sinks: [event => (state = apply(state, event)), ...sinks],
-      onBegin: order => (stop = order),
+      onBegin: runStop => (stop = runStop),
     }),
   );
 

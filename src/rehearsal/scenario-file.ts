@@ -27,7 +27,7 @@ import {
 
 // Parsing a scenario file gives either the scenario, or all mistakes with their positions in the file.
 
-export type ScenarioResult =
+type ScenarioResult =
   | { readonly scenario: Scenario; readonly diagnostics?: never }
   | { readonly scenario?: never; readonly diagnostics: readonly Diagnostic[] };
 
@@ -42,7 +42,7 @@ export function readScenario(text: SourceText, config: Config): ScenarioResult {
   const resolve = createNameResolver(config.prerequisites.map(asNamed));
   if (map) checkNames(map, config, resolve, source);
   const diagnostics = source.diagnostics();
-  return fields && diagnostics.length === 0 ? { scenario: scenarioFrom(fields, resolve) } : { diagnostics };
+  return fields && diagnostics.length === 0 ? { scenario: toScenario(fields, resolve) } : { diagnostics };
 }
 
 function readMap(source: Source): MapNode | null {
@@ -63,7 +63,7 @@ function checkNames(map: MapNode, { prerequisites, services }: Config, resolve: 
       described.add(name);
     }
     const hasUnit = prerequisites.filter(({ name }) => meant.includes(name)).every(({ spec }) => canFail(spec));
-    if (isSeq(value)) checkTurns(value.items, hasUnit, source);
+    if (isSeq(value)) checkTimeline(value.items, hasUnit, source);
   }
 
   const units = services.map(({ unit }) => unit.replace(/\.service$/, ''));
@@ -86,7 +86,7 @@ function reportUnknown(key: Node, what: string, allowed: readonly string[], sour
  * Validates a prerequisite's timeline in a scenario file, such as `[{ met: 1s }, { lost: 5s }]`. `met` and `lost` must
  * alternate, and the times must rise.
  */
-function checkTurns(turns: readonly Node[], hasUnit: boolean, source: Source): void {
+function checkTimeline(turns: readonly Node[], hasUnit: boolean, source: Source): void {
   let before: { readonly what: string; readonly at: Milliseconds } | undefined;
   for (const turn of turns) {
     const [entry] = entriesOf(turn);
@@ -102,13 +102,15 @@ function checkTurns(turns: readonly Node[], hasUnit: boolean, source: Source): v
   }
 }
 
-function scenarioFrom(fields: ScenarioFields, resolve: NameResolver): Scenario {
+function toScenario(fields: ScenarioFields, resolve: NameResolver): Scenario {
   const { prerequisites = {}, services = {}, cluster = {}, bus } = fields;
   return {
     prerequisites: new Map(
-      Object.entries(prerequisites).flatMap(([word, field]) => resolve(word).map(name => [name, courseFrom(field)])),
+      Object.entries(prerequisites).flatMap(([word, field]) => resolve(word).map(name => [name, toTimeline(field)])),
     ),
-    services: new Map(Object.entries(services).map(([name, field]) => [completeUnitName(name), serviceFrom(field)])),
+    services: new Map(
+      Object.entries(services).map(([name, field]) => [completeUnitName(name), toServiceBehaviour(field)]),
+    ),
     cluster: {
       quorate: cluster.quorate ?? usualCluster.quorate,
       waitForAll: cluster.waitForAll ?? usualCluster.waitForAll,
@@ -118,15 +120,15 @@ function scenarioFrom(fields: ScenarioFields, resolve: NameResolver): Scenario {
     },
     shutdownAt: fields.shutdown,
     interruptAt: fields.interrupt,
-    bus: bus && { lostAt: bus.lost, backAt: timeFrom(bus.back) },
+    bus: bus && { lostAt: bus.lost, backAt: toMilliseconds(bus.back) },
     seed: fields.seed ?? 1,
   };
 }
 
-type GivenCourse = NonNullable<ScenarioFields['prerequisites']>[string];
-type GivenService = NonNullable<ScenarioFields['services']>[string];
+type TimelineField = NonNullable<ScenarioFields['prerequisites']>[string];
+type ServiceField = NonNullable<ScenarioFields['services']>[string];
 
-function courseFrom(field: GivenCourse): Course {
+function toTimeline(field: TimelineField): Course {
   if (field === 'never') return [];
   if (typeof field === 'number') return [{ at: field, met: true }];
   return field.map(turn => {
@@ -135,17 +137,17 @@ function courseFrom(field: GivenCourse): Course {
   });
 }
 
-function serviceFrom({ fails = 0, takes, ready, dies }: GivenService): ServiceCourse {
+function toServiceBehaviour({ fails = 0, takes, ready, dies }: ServiceField): ServiceCourse {
   return {
     ...usualService,
     fails: fails === 'always' ? Infinity : fails,
-    takes: takes === undefined ? undefined : timeFrom(takes),
-    ready: ready === undefined ? undefined : timeFrom(ready),
+    takes: takes === undefined ? undefined : toMilliseconds(takes),
+    ready: ready === undefined ? undefined : toMilliseconds(ready),
     dies,
   };
 }
 
-function timeFrom(field: Milliseconds | 'never'): Milliseconds {
+function toMilliseconds(field: Milliseconds | 'never'): Milliseconds {
   return field === 'never' ? Infinity : field;
 }
 
@@ -160,19 +162,19 @@ export function writeScenario(scenario: Scenario): string {
     'scenario: 1',
     ...section(
       'prerequisites',
-      [...prerequisites].map(([name, course]) => `${name}: ${writeCourse(course)}`),
+      [...prerequisites].map(([name, course]) => `${name}: ${formatTimeline(course)}`),
     ),
     ...section(
       'services',
-      [...services].map(([unit, course]) => `${unit.replace(/\.service$/, '')}: ${writeService(course)}`),
+      [...services].map(([unit, course]) => `${unit.replace(/\.service$/, '')}: ${formatService(course)}`),
     ),
     ...section(
       'cluster',
       differs.map(([key, value]) => `${key}: ${value}`),
     ),
-    shutdownAt !== undefined && `shutdown: ${writeTime(shutdownAt)}`,
-    interruptAt !== undefined && `interrupt: ${writeTime(interruptAt)}`,
-    bus && `bus: { lost: ${writeTime(bus.lostAt)}, back: ${writeTime(bus.backAt)} }`,
+    shutdownAt !== undefined && `shutdown: ${formatTime(shutdownAt)}`,
+    interruptAt !== undefined && `interrupt: ${formatTime(interruptAt)}`,
+    bus && `bus: { lost: ${formatTime(bus.lostAt)}, back: ${formatTime(bus.backAt)} }`,
     seed !== fairWeather.seed && `seed: ${seed}`,
   ];
   return `${lines.filter(line => typeof line === 'string').join('\n')}\n`;
@@ -182,29 +184,29 @@ function section(name: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : [`${name}:`, ...lines.map(line => `  ${line}`)];
 }
 
-function writeCourse(course: Course): string {
+function formatTimeline(course: Course): string {
   const [first, ...more] = course;
   if (first === undefined) return 'never';
-  if (first.met && more.length === 0) return writeTime(first.at);
-  return `[${course.map(writeTurn).join(', ')}]`;
+  if (first.met && more.length === 0) return formatTime(first.at);
+  return `[${course.map(formatTransition).join(', ')}]`;
 }
 
-function writeTurn({ at, met, fails }: Turn): string {
+function formatTransition({ at, met, fails }: Turn): string {
   const loss = fails ? 'fails' : 'lost';
-  return `{ ${met ? 'met' : loss}: ${writeTime(at)} }`;
+  return `{ ${met ? 'met' : loss}: ${formatTime(at)} }`;
 }
 
-function writeService({ fails, takes, ready, dies }: ServiceCourse): string {
+function formatService({ fails, takes, ready, dies }: ServiceCourse): string {
   const fields = [
     fails > 0 && `fails: ${fails === Infinity ? 'always' : fails}`,
-    takes !== undefined && `takes: ${writeTime(takes)}`,
-    ready !== undefined && `ready: ${writeTime(ready)}`,
-    dies !== undefined && `dies: ${writeTime(dies)}`,
+    takes !== undefined && `takes: ${formatTime(takes)}`,
+    ready !== undefined && `ready: ${formatTime(ready)}`,
+    dies !== undefined && `dies: ${formatTime(dies)}`,
   ];
   const present = fields.filter(field => field !== false);
   return present.length === 0 ? '{}' : `{ ${present.join(', ')} }`;
 }
 
-function writeTime(time: Milliseconds): string {
+function formatTime(time: Milliseconds): string {
   return time === Infinity ? 'never' : writeDuration(Math.round(time));
 }

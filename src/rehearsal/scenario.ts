@@ -10,7 +10,7 @@ export interface Scenario {
   readonly prerequisites: ReadonlyMap<string, Course>;
   /** How each service behaves when started (delays, failures), by its full unit name such as `corosync.service`. */
   readonly services: ReadonlyMap<string, ServiceCourse>;
-  readonly cluster: ClusterCourse;
+  readonly cluster: SimulatedClusterState;
   /** The time at which the system begins to shut down. */
   readonly shutdownAt: Milliseconds | undefined;
   /** The time at which muster gets SIGTERM, as from `systemctl stop muster`. */
@@ -53,7 +53,7 @@ export interface ServiceCourse {
   readonly dies: Milliseconds | undefined;
 }
 
-export interface ClusterCourse {
+interface SimulatedClusterState {
   readonly quorate: boolean;
   readonly waitForAll: boolean;
   readonly standby: boolean;
@@ -67,7 +67,7 @@ export const never: Course = [];
 
 export const usualService: ServiceCourse = { fails: 0, takes: undefined, ready: undefined, dies: undefined };
 
-export const usualCluster: ClusterCourse = {
+export const usualCluster: SimulatedClusterState = {
   quorate: true,
   waitForAll: false,
   standby: false,

@@ -19,13 +19,13 @@ import { mountUnitName } from '../systemd/unit-name.ts';
 import { playCourses, unitSwitch, whileActive, type FakePorts, type VirtualNode, type Switch } from './virtual-node.ts';
 
 /** The time from pacemaker being active until its node is online, unless the scenario says otherwise. */
-const joins = 2000;
+const defaultJoinMs = 2000;
 
 /**
  * A simulated object that a prerequisite waits for, such as a file or an address. Prerequisites about the same object
  * share one instance.
  */
-class Thing extends EventTarget {
+class AwaitedObject extends EventTarget {
   isThere = false;
 }
 
@@ -35,7 +35,7 @@ interface ScriptedNode extends VirtualNode {
    * The simulated files, addresses and other objects that prerequisites wait for, keyed by the prerequisite's type and
    * settings.
    */
-  readonly things: Map<string, Thing>;
+  readonly things: Map<string, AwaitedObject>;
   /**
    * Maps each service's unit name to whether the simulated service works at present, which is more than being active.
    */
@@ -68,7 +68,7 @@ function scriptedConditions(scriptedNode: ScriptedNode): Probes['condition'] {
     const parts = partsOf(spec).map(switchOf);
     if (spec.kind === 'not') return isMet => parts.forEach(part => part(!isMet));
     if (parts.length > 0) return (isMet, fails) => parts.forEach(part => part(isMet, fails));
-    const { set, condition } = switchable(spec, scriptedNode);
+    const { set, condition } = createFakeCheck(spec, scriptedNode);
     bySettings.set(spec.settings, condition);
     return set;
   });
@@ -93,10 +93,10 @@ interface Switchable {
  * Fakes the check of one prerequisite, with a setter that makes it met or unmet. The fake notices a change when the
  * real check would, either at once or at its next poll.
  */
-function switchable(spec: ConditionSpec, { systemd, clock, ports, things, works }: ScriptedNode): Switchable {
+function createFakeCheck(spec: ConditionSpec, { systemd, clock, ports, things, works }: ScriptedNode): Switchable {
   const { absent, ...subject } = { absent: false, ...spec.settings };
   const key = `${spec.kind} ${JSON.stringify(subject)}`;
-  const thing = things.get(key) ?? new Thing();
+  const thing = things.get(key) ?? new AwaitedObject();
   things.set(key, thing);
 
   // A mount prerequisite is simulated through its .mount unit, because the real check asks systemd and so sees no
@@ -146,7 +146,7 @@ function scriptedCluster(scriptedNode: ScriptedNode): Omit<Probes, 'condition'> 
   const waits = waitForAll && !quorate;
 
   for (const { unit } of config.services) {
-    const ready = scenario.services.get(unit)?.ready ?? (unit === pacemaker ? joins : 0);
+    const ready = scenario.services.get(unit)?.ready ?? (unit === pacemaker ? defaultJoinMs : 0);
     // Only pacemaker and pacemaker_remote can be active before they work, so the scenario's `ready:` delay applies only
     // to them. For other services it is ignored, except that `ready: never` makes pcsd never answer.
     const delay = unit === pacemaker || unit === pacemakerRemote || (unit === pcsd && ready === Infinity) ? ready : 0;

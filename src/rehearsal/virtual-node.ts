@@ -38,9 +38,9 @@ export function createStage(config: Config, scenario: Scenario, startedAt: Date)
   const clock = createVirtualClock(startedAt);
   const units = [
     ...clusterTargets,
-    ...config.prerequisites.flatMap(({ name, spec }) => unitsOf(spec, scenario.prerequisites.get(name))),
-    ...config.services.flatMap(({ ready }) => (ready ? unitsOf(ready) : [])),
-    ...config.services.map(service => unitOf(service, scenario)),
+    ...config.prerequisites.flatMap(({ name, spec }) => buildAwaitedUnits(spec, scenario.prerequisites.get(name))),
+    ...config.services.flatMap(({ ready }) => (ready ? buildAwaitedUnits(ready) : [])),
+    ...config.services.map(service => buildServiceUnit(service, scenario)),
   ];
   // If a unit is both a prerequisite and a service that muster starts, the simulation uses the service's definition,
   // which comes later in the list.
@@ -79,7 +79,7 @@ export const clusterTargets: readonly VirtualUnit[] = [
   { name: 'time-sync.target' },
 ];
 
-function unitOf({ unit }: Service, scenario: Scenario): VirtualUnit {
+function buildServiceUnit({ unit }: Service, scenario: Scenario): VirtualUnit {
   const known: VirtualUnit = Object.values(daemons).find(({ name }) => name === unit) ?? { name: unit };
   const { fails, takes, dies } = scenario.services.get(unit) ?? usualService;
   const usual = known.starts?.[0] ?? {};
@@ -98,14 +98,14 @@ function unitOf({ unit }: Service, scenario: Scenario): VirtualUnit {
  * Returns the simulated systemd units that a prerequisite waits for. With `start: true`, the unit's start takes until
  * the time at which the scenario makes the prerequisite met.
  */
-function unitsOf(spec: ConditionSpec, course = metAtOnce): VirtualUnit[] {
+function buildAwaitedUnits(spec: ConditionSpec, course = metAtOnce): VirtualUnit[] {
   return leavesOf(spec).flatMap(({ kind, settings }): VirtualUnit[] => {
     const mount = kind === 'mount' && mountUnitName(settings.mount);
     if (kind !== 'unit') return mount ? [{ name: mount }] : [];
     const { unit: name, state, start } = settings;
     const type = state === 'finished' ? 'oneshot' : 'simple';
     if (state === 'inactive') return [{ name, type, initially: 'active' }];
-    return [{ name, type, ...(start && { starts: [startOf(course), {}], timeoutStart: Infinity }) }];
+    return [{ name, type, ...(start && { starts: [buildFirstStart(course), {}], timeoutStart: Infinity }) }];
   });
 }
 
@@ -118,7 +118,7 @@ export function canFail(spec: ConditionSpec): boolean {
   return spec.kind !== 'not' && partsOf(spec).some(canFail);
 }
 
-function startOf([first]: Course): StartScript {
+function buildFirstStart([first]: Course): StartScript {
   if (first?.fails) return { takes: first.at, ends: { exitStatus: 1 } };
   return first === undefined ? { ends: 'never' } : { takes: first.at };
 }
@@ -141,10 +141,10 @@ export function unitSwitch({ unit, state, start }: UnitSettings, { systemd }: Pi
  * Schedules when each prerequisite, and each service's `ready:` check, becomes met or unmet, as the scenario
  * prescribes.
  */
-export function playCourses(node: VirtualNode, switchOf: (spec: ConditionSpec) => Switch): void {
+export function playCourses(node: VirtualNode, createSetter: (spec: ConditionSpec) => Switch): void {
   const { config, scenario, clock } = node;
   for (const { name, spec } of config.prerequisites) {
-    const set = switchOf(spec);
+    const set = createSetter(spec);
     const course = scenario.prerequisites.get(name) ?? metAtOnce;
     // A prerequisite begins as unmet, unless the scenario has an entry for it at time 0.
     if (course[0]?.at !== 0) set(false);
@@ -155,7 +155,7 @@ export function playCourses(node: VirtualNode, switchOf: (spec: ConditionSpec) =
   }
 
   for (const { unit, ready } of config.services)
-    if (ready) whileActive(unit, scenario.services.get(unit)?.ready ?? 0, switchOf(ready), node);
+    if (ready) whileActive(unit, scenario.services.get(unit)?.ready ?? 0, createSetter(ready), node);
 }
 
 /** Makes a simulated check succeed from `delay` after the unit becomes active until the unit goes down. */

@@ -41,12 +41,12 @@ export interface DropIn {
 const head = '# muster writes this file from /etc/muster/muster.yaml. Put lines of your own in another file.';
 
 export async function dropInsOf(node: NodeFacts): Promise<DropIn[]> {
-  const [gated, stopLater] = await Promise.all([servicesToGate(node), unitsToStopLater(node)]);
-  const gate = inSection('Unit', 'Before', gated);
+  const [gated, stopLater] = await Promise.all([findServicesToGate(node), unitsToStopLater(node)]);
+  const gate = renderSection('Unit', 'Before', gated);
   return [
     { unit: gateUnit, what: 'the other services wait for muster too', lines: gate },
     ...dropInsWithoutSystemd(node.config, stopLater),
-    ...(await laterServices(gated, node)),
+    ...(await orderLaterServices(gated, node)),
   ];
 }
 
@@ -68,20 +68,28 @@ export function dropInsWithoutSystemd({ fallback, rejoin, services }: Config, st
     {
       unit: fallbackUnit,
       what: 'what the fallback has to know of the file',
-      lines: inSection('Service', 'Environment', [...holding, ...cluster]),
+      lines: renderSection('Service', 'Environment', [...holding, ...cluster]),
     },
-    { unit: unparkUnit, what: 'corosync is the whole cluster', lines: inSection('Service', 'Environment', cluster) },
-    { unit: catchUpUnit, what: 'corosync is the whole cluster', lines: inSection('Service', 'Environment', cluster) },
+    {
+      unit: unparkUnit,
+      what: 'corosync is the whole cluster',
+      lines: renderSection('Service', 'Environment', cluster),
+    },
+    {
+      unit: catchUpUnit,
+      what: 'corosync is the whole cluster',
+      lines: renderSection('Service', 'Environment', cluster),
+    },
     {
       unit: guardUnit,
       what: 'without rejoin settings, corosync does not wait for the guard',
-      lines: inSection('Service', 'Type', usesGuard(rejoin) ? [] : ['simple']),
+      lines: renderSection('Service', 'Type', usesGuard(rejoin) ? [] : ['simple']),
     },
-    { unit: stopOrderTarget, what: 'the stop order', lines: inSection('Unit', 'After', stopLater) },
+    { unit: stopOrderTarget, what: 'the stop order', lines: renderSection('Unit', 'After', stopLater) },
   ];
 }
 
-function inSection(section: string, key: string, values: readonly string[]): string[] {
+function renderSection(section: string, key: string, values: readonly string[]): string[] {
   return values.length > 0 ? [`[${section}]`, ...values.map(value => `${key}=${value}`)] : [];
 }
 
@@ -89,7 +97,7 @@ function inSection(section: string, key: string, values: readonly string[]): str
  * Returns the entries of `services:` that need a drop-in to wait behind muster-gate.service, which holds the cluster
  * daemons back at boot. It skips early-boot units, because that order would be a dependency cycle.
  */
-async function servicesToGate(node: NodeFacts): Promise<string[]> {
+async function findServicesToGate(node: NodeFacts): Promise<string[]> {
   const others = node.config.services.filter(
     service => !service.evenIfHeld && ![...clusterDaemons, qdevice].includes(service.unit),
   );
@@ -104,7 +112,7 @@ async function servicesToGate(node: NodeFacts): Promise<string[]> {
  * Returns After= drop-ins for the entries of `services:` that follow pacemaker. They make systemd stop those services
  * in reverse order, and before the cluster.
  */
-async function laterServices(gated: readonly string[], node: NodeFacts): Promise<DropIn[]> {
+async function orderLaterServices(gated: readonly string[], node: NodeFacts): Promise<DropIn[]> {
   const last = lastOfTheCluster(node.services);
   const later = behindTheCluster(node.config.services).flatMap(({ unit }) => (gated.includes(unit) ? [unit] : []));
 
@@ -113,9 +121,9 @@ async function laterServices(gated: readonly string[], node: NodeFacts): Promise
   for (const unit of later) {
     // If the unit files already order two services the other way round than `services:` does, keep their order. Adding
     // the opposite After= would make a cycle.
-    const behind = await unitsBehind([unit], planned, node);
+    const behind = await findUnitsOrderedAfter([unit], planned, node);
     const after = [...planned.keys()].filter(other => !behind.includes(other));
-    dropIns.push({ unit, what: `${unit} stops before the cluster`, lines: inSection('Unit', 'After', after) });
+    dropIns.push({ unit, what: `${unit} stops before the cluster`, lines: renderSection('Unit', 'After', after) });
     planned.set(unit, after);
   }
   return dropIns;
@@ -125,7 +133,7 @@ async function laterServices(gated: readonly string[], node: NodeFacts): Promise
  * Returns the given units plus all services that systemd would start after them. It considers both the existing unit
  * files and `planned`, the After= lines that muster is about to write.
  */
-async function unitsBehind(
+async function findUnitsOrderedAfter(
   firsts: readonly string[],
   planned: ReadonlyMap<string, readonly string[]>,
   node: NodeFacts,
@@ -133,7 +141,7 @@ async function unitsBehind(
   const others = [...planned.keys()].filter(unit => !firsts.includes(unit));
   const ways = await waysFrom(firsts, others, node);
   const found = others.filter(unit => ways.has(unit) || planned.get(unit)?.some(earlier => firsts.includes(earlier)));
-  return found.length === 0 ? firsts : unitsBehind([...firsts, ...found], planned, node);
+  return found.length === 0 ? firsts : findUnitsOrderedAfter([...firsts, ...found], planned, node);
 }
 
 /**

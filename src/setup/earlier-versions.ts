@@ -64,14 +64,14 @@ export async function earlierStopOrder(files: Files): Promise<string[]> {
  * drop-in stays.
  */
 export function planStopOrderRemoval(record: InstallRecord, files: Files): Promise<FileChange[]> {
-  return dropInRemoval(stopOrderPath, record, files);
+  return planDropInRemoval(stopOrderPath, record, files);
 }
 
-export interface Relinking extends Step {
+interface RelinkStep extends Step {
   readonly unit: string;
 }
 
-export interface Undoing {
+interface LegacyCleanupPlan {
   /**
    * The changes that remove the drop-ins of earlier muster versions. They must come before units are enabled again,
    * because those drop-ins make `systemctl enable` link units into the wrong target.
@@ -81,7 +81,7 @@ export interface Undoing {
    * The steps that take each unit that muster 0.2.0 had linked into its own target, and enable it in the normal place.
    * Disabled units stay disabled.
    */
-  readonly relinking: readonly Relinking[];
+  readonly relinking: readonly RelinkStep[];
   /**
    * The steps that delete the systemd target of muster 0.2.0 and its .wants links. They come last, because an
    * interrupted migration needs those links to know which units were enabled.
@@ -93,7 +93,7 @@ export async function planUndoing(
   record: InstallRecord,
   unitFiles: UnitFiles,
   context: OfflineContext,
-): Promise<Undoing> {
+): Promise<LegacyCleanupPlan> {
   const { files } = context;
   const hasTarget = await hasStartsTarget(files);
   // The name of a link in a .wants folder identifies the unit. systemd ignores where the link points, so muster does
@@ -105,7 +105,7 @@ export async function planUndoing(
   // without pacemaker.
   linked.sort((a, b) => Number(b.unit === pacemaker) - Number(a.unit === pacemaker));
 
-  const relink = async ({ unit, link }: (typeof linked)[number]): Promise<Relinking> => {
+  const relink = async ({ unit, link }: (typeof linked)[number]): Promise<RelinkStep> => {
     const canBeEnabled = ['enabled', 'disabled'].includes(await unitFiles.stateOf(unit));
     const run = () => (canBeEnabled ? unitFiles.enable(unit) : copyLink(link, bootLink(unit), context));
     return { unit, change: { verb: 'enable', object: unit, rest: ' in its usual place' }, run };
@@ -120,7 +120,7 @@ export async function planUndoing(
 
   const change: Change = { verb: 'remove', object: targetPath, rest: ' and the links into it' };
   return {
-    removals: await dropInRemovals(record, files),
+    removals: await planDropInRemovals(record, files),
     relinking: await Promise.all(linked.map(relink)),
     unlinking: hasTarget || linked.length > 0 ? [{ change, run: unlink }] : [],
   };
@@ -140,12 +140,12 @@ async function copyLink(from: string, to: string, { commands }: OfflineContext):
  * Plans the removal of the 50-muster.conf drop-ins of earlier muster versions. It searches /etc/systemd/system as well
  * as install.json, because that list may have been lost.
  */
-async function dropInRemovals(record: InstallRecord, files: Files): Promise<FileChange[]> {
+async function planDropInRemovals(record: InstallRecord, files: Files): Promise<FileChange[]> {
   const folders = ((await files.list(unitFolder)) ?? []).filter(name => name.endsWith('.d'));
   const onDisk = folders.map(folder => `${unitFolder}/${folder}/50-muster.conf`);
   const paths = [...new Set([...onDisk, ...record.files.map(({ path }) => path)])];
   const earlier = paths.filter(path => path.endsWith('.d/50-muster.conf') && !path.includes(`/${pcsd}.d/`));
-  const changes = await collect(earlier, path => dropInRemoval(path, record, files));
+  const changes = await collect(earlier, path => planDropInRemoval(path, record, files));
   return changes.map(change => withFolder(change, files));
 }
 
@@ -160,7 +160,7 @@ function withFolder(change: FileChange, files: Files): FileChange {
   return { ...change, step: { ...step, run } };
 }
 
-async function dropInRemoval(path: string, record: InstallRecord, files: Files): Promise<FileChange[]> {
+async function planDropInRemoval(path: string, record: InstallRecord, files: Files): Promise<FileChange[]> {
   const text = await files.read(path);
   const known = record.files.find(file => file.path === path);
   if (!known && !isWrittenByMuster(text)) return [];
@@ -191,12 +191,12 @@ export async function onlyStartsDaemon(unit: string, files: Files): Promise<bool
   const names = [...new Set([unit, unit.replace(/@.*\./, '@.')])];
   const paths = names.flatMap(fileName => unitFolders.map(folder => `${folder}/${fileName}`));
   const unitFile = (await Promise.all(paths.map(path => files.read(path)))).find(text => text !== undefined);
-  const dropIns = await collect(paths, path => dropInTexts(`${path}.d`, files));
+  const dropIns = await collect(paths, path => readDropIns(`${path}.d`, files));
   const named = [unitFile, ...dropIns].join('\n').match(/(?<=^\s*(?:Unit|Service)\s*=[ \t]*)\S+/gm);
   return (named ?? [`${name}.service`]).some(triggered => clusterDaemons.includes(triggered));
 }
 
-async function dropInTexts(folder: string, files: Files): Promise<string[]> {
+async function readDropIns(folder: string, files: Files): Promise<string[]> {
   const names = ((await files.list(folder)) ?? []).filter(name => name.endsWith('.conf'));
   return Promise.all(names.map(async name => (await files.read(`${folder}/${name}`)) ?? ''));
 }

@@ -165,8 +165,8 @@ export async function withUnrecorded(record: InstallRecord, files: Files): Promi
   const paths = [presets, needrestart, pcsdRuby, withoutNamespace, enabledMarkFile].map(({ path }) => path);
   const unknown = paths.filter(path => !record.files.some(known => known.path === path));
   const found = await collect(unknown, async (path): Promise<FileRecord[]> => {
-    const there = isWrittenByMuster(await files.read(path)) ? await files.digest(path) : undefined;
-    return there ? [{ path, sha256: [there.sha256], replaced: null }] : [];
+    const digest = isWrittenByMuster(await files.read(path)) ? await files.digest(path) : undefined;
+    return digest ? [{ path, sha256: [digest.sha256], replaced: null }] : [];
   });
   return { ...record, files: [...record.files, ...found] };
 }

@@ -65,11 +65,11 @@ export async function install(
 
   const layout = await layoutOf(files, context.program);
   const known = await withUnrecorded((await readRecord(files)) ?? { ...emptyRecord, complete: false }, files);
-  await refuseOther(layout, known, files);
+  await refuseMixedInstallation(layout, known, files);
   if ((await files.type(enabledMark)) === undefined) await refuseUnusable(config, context);
 
   await loadEnabled(systemd);
-  const triggers = await enabledTriggers(config, context);
+  const triggers = await findEnabledTriggers(config, context);
   const disabled = new Set([...known.units.filter(unit => unit !== earlierStartsTarget), ...triggers]);
   const record = { ...known, complete: true, units: [...disabled] };
 
@@ -88,17 +88,17 @@ export async function install(
   const changes = [...program, ...takeover.changes];
 
   const disabling = triggers.map(unit => unitStep('disable', unit, unitFiles, 'it starts the cluster without muster'));
-  const trial = fileSteps(program).length + takeover.steps.length > 0 ? [tryProgram(layout, context)] : [];
+  const trial = fileSteps(program).length + takeover.steps.length > 0 ? [planProgramTest(layout, context)] : [];
   const preparation = [
-    ...(await leftOverSteps(files)),
-    ...(await starterSteps(layout, files)),
+    ...(await planLeftoverRemoval(files)),
+    ...(await planExampleConfig(layout, files)),
     ...fileSteps(program),
     ...trial,
   ];
 
   for (const { path } of changes.filter(({ kept }) => kept))
     say(`${path} stays, because it was edited; to get muster's version, delete it; then: muster install`);
-  const acceptance = await tryUnits(context);
+  const acceptance = await planUnitLoadTest(context);
   for (const note of takeover.notes) say(`note: ${note}`);
   if (preparation.length + disabling.length === 0 && known.complete) {
     // Keep the words `nothing to do`, here and in `muster uninstall`, because the Ansible role searches the output for
@@ -109,7 +109,7 @@ export async function install(
 
   const [begin, end] = recordSteps(files, record, changes, [...new Set([...takeover.keptDisabled, ...triggers])]);
   const newTriggers = triggers.filter(unit => !known.units.includes(unit));
-  const first = namingTriggers(begin, newTriggers);
+  const first = announceTriggers(begin, newTriggers);
   const finishing = [reloadStep(context), { run: () => enforceStopOrder(config, context) }];
   const proof = { run: () => refuseLeftovers(config, context) };
   await runSteps(
@@ -150,7 +150,7 @@ async function noteOldVersions(node: NodeFacts, { commands, say }: InstallContex
  * Makes the step that writes install.json print which timer, path and socket units it records as enabled. muster is
  * about to disable those units, because they start the cluster.
  */
-function namingTriggers(recording: Step, triggers: readonly string[]): Step {
+function announceTriggers(recording: Step, triggers: readonly string[]): Step {
   if (triggers.length === 0) return recording;
   const object = `in ${recordPath} that ${joinNames(triggers)} ${triggers.length === 1 ? 'is' : 'are'} enabled`;
   return { ...recording, change: { verb: 'record', object } };
@@ -160,7 +160,7 @@ function namingTriggers(recording: Step, triggers: readonly string[]): Step {
  * Returns the enabled timer, path and socket units that start a cluster daemon, so that `muster install` can disable
  * them. It skips units that a link under /usr pulls in, because `muster uninstall` must not enable those later.
  */
-async function enabledTriggers(config: Config, context: InstallContext): Promise<string[]> {
+async function findEnabledTriggers(config: Config, context: InstallContext): Promise<string[]> {
   const node = look(config, context);
   const triggers = await daemonTriggers(node);
   return collect(triggers, async unit => ((await node.unit(unit)).unitFileState === 'enabled' ? [unit] : []));
@@ -203,7 +203,7 @@ async function removeEarlierStopOrder(context: InstallContext): Promise<void> {
  * Plans writing an example muster.yaml if the node has none. That file belongs to the administrator, so `muster
  * uninstall` never removes it.
  */
-async function starterSteps(layout: Layout, files: Files): Promise<Step[]> {
+async function planExampleConfig(layout: Layout, files: Files): Promise<Step[]> {
   if ((await files.type(configPath)) !== undefined) return [];
   const rest = ' (a starter file; muster init writes one from the configuration of this node)';
   const change: Change = { verb: 'write', object: configPath, rest, isNotable: true };
@@ -214,7 +214,7 @@ async function starterSteps(layout: Layout, files: Files): Promise<Step[]> {
  * Returns a step that runs the installed `muster --version`, so that the installation fails before the boot depends on
  * a broken program.
  */
-function tryProgram({ command }: Layout, { commands }: InstallContext): Step {
+function planProgramTest({ command }: Layout, { commands }: InstallContext): Step {
   const run = async () => {
     const limits = { timeout: 10_000, signal: new AbortController().signal };
     const { exitCode, stderr, spawnError } = await commands.run([command, '--version'], limits);
@@ -224,7 +224,7 @@ function tryProgram({ command }: Layout, { commands }: InstallContext): Step {
 }
 
 /** A removal during a wait leaves copies of muster's units in /run. They would hide the units of a package. */
-async function leftOverSteps(files: Files): Promise<Step[]> {
+async function planLeftoverRemoval(files: Files): Promise<Step[]> {
   if ((await files.type(`${runFolder}/muster-fallback`)) === undefined) return [];
   return collect(Object.keys(units), async (name): Promise<Step[]> => {
     const path = `/run/systemd/system/${name}`;
@@ -237,7 +237,7 @@ async function leftOverSteps(files: Files): Promise<Step[]> {
  * Returns a step that checks that systemd can load muster's units, which an old systemd or a drop-in may prevent. If it
  * cannot, the step restores the previous unit files and throws.
  */
-async function tryUnits({ systemd, files }: InstallContext): Promise<Step> {
+async function planUnitLoadTest({ systemd, files }: InstallContext): Promise<Step> {
   const ownUnits = Object.keys(units);
   const paths = ownUnits.map(name => `${unitFolder}/${name}`);
   const before = await Promise.all(paths.map(async path => ({ path, text: await files.read(path) })));
@@ -283,7 +283,7 @@ async function refuseLeftovers(config: Config, context: InstallContext): Promise
  * Throws if a packaged muster and one installed without a package are mixed, because the next boot would then run the
  * wrong one.
  */
-async function refuseOther(layout: Layout, record: InstallRecord, files: Files): Promise<void> {
+async function refuseMixedInstallation(layout: Layout, record: InstallRecord, files: Files): Promise<void> {
   if (layout !== packaged) {
     const file = `${packaged.unitFolder}/${bootUnit}`;
     if ((await files.type(file)) === undefined) return;

@@ -45,7 +45,7 @@ export async function observeOldBoot(
   if (!interrupted && (await node.unit(bootUnit)).unitFileState === 'enabled') return undefined;
 
   const services = node.services.filter(unit => !record.units.includes(unit));
-  const disabled = await unitsThatAre('disabled', services, node);
+  const disabled = await filterByUnitFileState('disabled', services, node);
   return {
     disabled: [...new Set([...(interrupted?.disabled ?? []), ...disabled])],
     toSwitchOn: [...new Set([...(interrupted?.toSwitchOn ?? []), ...toSwitchOn])],
@@ -56,14 +56,18 @@ export function oldBootSteps(oldBoot: OldBoot | undefined, files: Files): Step[]
   return oldBoot ? [{ run: () => files.write(oldBootPath, `${JSON.stringify(oldBoot)}\n`, 0o644) }] : [];
 }
 
-function unitsThatAre(state: string, units: readonly string[], systemd: Pick<NodeFacts, 'unit'>): Promise<string[]> {
+function filterByUnitFileState(
+  state: string,
+  units: readonly string[],
+  systemd: Pick<NodeFacts, 'unit'>,
+): Promise<string[]> {
   return collect(units, async unit => ((await systemd.unit(unit)).unitFileState === state ? [unit] : []));
 }
 
 /** Returns the last lines of `muster uninstall`. The script comes first, so that the node is never without a starter. */
 export async function describeWayBack(wasTakenOver: boolean, { files, systemd }: InstallContext): Promise<string[]> {
   const oldBoot = await readOldBoot(files);
-  const daemons = await unitsThatAre('enabled', clusterDaemons, systemd);
+  const daemons = await filterByUnitFileState('enabled', clusterDaemons, systemd);
   if (!oldBoot) {
     if (!wasTakenOver || daemons.length === 0) return [];
     return [
@@ -72,7 +76,7 @@ export async function describeWayBack(wasTakenOver: boolean, { files, systemd }:
     ];
   }
 
-  const enabled = await unitsThatAre('enabled', oldBoot.disabled, systemd);
+  const enabled = await filterByUnitFileState('enabled', oldBoot.disabled, systemd);
   if (enabled.length === 0) return oldBoot.toSwitchOn;
   const fact = `${joinNames(enabled)} ${enabled.length === 1 ? 'was disabled before muster, but stays' : 'were disabled before muster, but stay'} enabled`;
   const command = `to restore the old boot: systemctl disable ${shellLine(enabled)}`;

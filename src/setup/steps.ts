@@ -96,22 +96,22 @@ export function fileSteps(changes: readonly FileChange[]): Step[] {
 /** Plans the writing of a file. The step first saves an older file, so that `muster uninstall` can restore it. */
 export async function planFile(files: Files, desired: DesiredFile, record: InstallRecord): Promise<FileChange> {
   const { path, mode, sha256, mayBeEdited } = desired;
-  const known = record.files.find(file => file.path === path);
-  const there = await files.digest(path);
-  const replaced = replacedBy(path, known, there);
+  const recorded = record.files.find(file => file.path === path);
+  const onDisk = await files.digest(path);
+  const replaced = replacedBy(path, recorded, onDisk);
   const result = { path, sha256: [sha256], replaced };
 
   // The file already has the right content. If muster did not write it, it stays out of install.json, so that `muster
   // uninstall` does not remove it.
-  if (there?.sha256 === sha256 && there.mode === mode) return { path, intent: known, result: known && result };
-  if (known && there && mayBeEdited && isEdited(known, there))
-    return { path, intent: known, result: known, kept: true };
+  if (onDisk?.sha256 === sha256 && onDisk.mode === mode) return { path, intent: recorded, result: recorded && result };
+  if (recorded && onDisk && mayBeEdited && isEdited(recorded, onDisk))
+    return { path, intent: recorded, result: recorded, kept: true };
 
-  const intent = { ...result, sha256: [...new Set(known?.sha256).add(sha256)] };
+  const intent = { ...result, sha256: [...new Set(recorded?.sha256).add(sha256)] };
   // Make the backup whenever the original file is still in place. An interrupted installation may have listed a backup
   // in install.json without making it.
-  const toSetAside = replaced && there?.sha256 === replaced.sha256 ? replaced : null;
-  return { path, intent, result, step: writeStep(files, desired, toSetAside) };
+  const toBackUp = replaced && onDisk?.sha256 === replaced.sha256 ? replaced : null;
+  return { path, intent, result, step: writeStep(files, desired, toBackUp) };
 }
 
 type Replaced = FileRecord['replaced'];
@@ -119,23 +119,23 @@ type Replaced = FileRecord['replaced'];
 /** Describes the file that was at `path` before muster, or returns null if there was none. */
 function replacedBy(
   path: string,
-  known: FileRecord | undefined,
-  there: { sha256: string; mode: number } | undefined,
+  recorded: FileRecord | undefined,
+  onDisk: { sha256: string; mode: number } | undefined,
 ): Replaced {
-  if (known) return known.replaced;
-  if (!there) return null;
+  if (recorded) return recorded.replaced;
+  if (!onDisk) return null;
   const backup = `${replacedFolder}/${path.slice(1).replaceAll('/', '-')}`;
-  return { backup, sha256: there.sha256, mode: there.mode };
+  return { backup, sha256: onDisk.sha256, mode: onDisk.mode };
 }
 
-function writeStep(files: Files, { path, what, mode, content }: DesiredFile, toSetAside: Replaced): Step {
+function writeStep(files: Files, { path, what, mode, content }: DesiredFile, toBackUp: Replaced): Step {
   const run = async () => {
-    if (toSetAside) await files.copy(path, toSetAside.backup, toSetAside.mode);
+    if (toBackUp) await files.copy(path, toBackUp.backup, toBackUp.mode);
     if ('text' in content) await files.write(path, content.text, mode);
     else await files.copy(content.copyOf, path, mode);
   };
 
-  const aside = toSetAside ? `; the previous file is kept in ${toSetAside.backup}` : '';
+  const aside = toBackUp ? `; the previous file is kept in ${toBackUp.backup}` : '';
   const change: Change = { verb: 'write', object: path, rest: ` (${what})${aside}`, isNotable: aside !== '' };
   return { change, run };
 }
@@ -143,24 +143,24 @@ function writeStep(files: Files, { path, what, mode, content }: DesiredFile, toS
 /**
  * Plans to remove a file that `muster install` wrote, or to restore the file that it replaced. An edited file stays.
  */
-export async function planRemoval(files: Files, known: FileRecord): Promise<FileChange> {
-  const { path, replaced } = known;
+export async function planRemoval(files: Files, recorded: FileRecord): Promise<FileChange> {
+  const { path, replaced } = recorded;
   // muster writes no links. npm may have put one in place of a man page.
-  if (path.startsWith(manFolder) && (await files.entry(path))?.type === 'symlink') return { path, intent: known };
-  const there = await files.digest(path);
-  if (there && isEdited(known, there)) return { path, intent: known, kept: true };
+  if (path.startsWith(manFolder) && (await files.entry(path))?.type === 'symlink') return { path, intent: recorded };
+  const onDisk = await files.digest(path);
+  if (onDisk && isEdited(recorded, onDisk)) return { path, intent: recorded, kept: true };
   // Nothing needs undoing if the original file is already back, or if there was no original and muster's file is gone.
-  if (there?.sha256 === replaced?.sha256) return { path, intent: known };
+  if (onDisk?.sha256 === replaced?.sha256) return { path, intent: recorded };
 
   const restoring: Change = { verb: 'restore', object: path, rest: ' as it was before muster', isNotable: true };
   const step: Step = replaced
     ? { change: restoring, run: () => files.copy(replaced.backup, path, replaced.mode) }
     : { change: { verb: 'remove', object: path }, run: () => files.remove(path) };
-  return { path, intent: known, step };
+  return { path, intent: recorded, step };
 }
 
-function isEdited({ sha256, replaced }: FileRecord, there: { readonly sha256: string }): boolean {
-  return !sha256.includes(there.sha256) && replaced?.sha256 !== there.sha256;
+function isEdited({ sha256, replaced }: FileRecord, onDisk: { readonly sha256: string }): boolean {
+  return !sha256.includes(onDisk.sha256) && replaced?.sha256 !== onDisk.sha256;
 }
 
 // The schemas below describe install.json, which lists what `muster install` did so that `muster uninstall` can undo
@@ -207,7 +207,7 @@ export async function readRecord(files: Files): Promise<InstallRecord | undefine
   }
 }
 
-export async function writeRecord(files: Files, record: InstallRecord): Promise<void> {
+async function writeInstallRecord(files: Files, record: InstallRecord): Promise<void> {
   await files.write(recordPath, `${JSON.stringify(record, null, 2)}\n`, 0o644);
 }
 
@@ -226,5 +226,5 @@ export function recordSteps(
   const filesAt = (stage: 'intent' | 'result') => [...others, ...changes.flatMap(change => change[stage] ?? [])];
   const during = { ...record, complete: false, files: filesAt('intent') };
   const after = { ...record, units: [...keptDisabled], files: filesAt('result') };
-  return [{ run: () => writeRecord(files, during) }, { run: () => writeRecord(files, after) }];
+  return [{ run: () => writeInstallRecord(files, during) }, { run: () => writeInstallRecord(files, after) }];
 }

@@ -18,7 +18,7 @@ import type { OldBoot } from './old-boot.ts';
 import { planFile, fileSteps, type FileChange, type InstallRecord, type OfflineContext, type Step } from './steps.ts';
 import { unitStep, type UnitFiles } from './unit-files.ts';
 
-export interface Takeover {
+interface BootTakeoverPlan {
   readonly steps: readonly Step[];
   /**
    * The files that the steps write or remove. The caller lists them in install.json, so that `muster uninstall` can
@@ -30,7 +30,7 @@ export interface Takeover {
   readonly notes: readonly string[];
 }
 
-export interface TakeoverOptions {
+interface TakeoverOptions {
   readonly record: InstallRecord;
   /** Only a first installation knows this. */
   readonly oldBoot?: OldBoot | undefined;
@@ -51,7 +51,7 @@ export async function planTakeover(
   config: Config,
   options: TakeoverOptions,
   context: OfflineContext,
-): Promise<Takeover> {
+): Promise<BootTakeoverPlan> {
   const { record, dropIns, unitFiles, writesUnits = false } = options;
   const { files } = context;
   const isFirst = (await files.type(enabledMark)) === undefined;
@@ -77,7 +77,9 @@ export async function planTakeover(
 
   const keptDisabled = await collect(record.units, async unit => ((await onlyStartsDaemon(unit, files)) ? [unit] : []));
   const services = isFirst ? await servicesToEnable(config, options) : [];
-  const wanted = unitsWanted(services, record, isFirst && isLastUsable).filter(unit => !keptDisabled.includes(unit));
+  const wanted = listUnitsToEnable(services, record, isFirst && isLastUsable).filter(
+    unit => !keptDisabled.includes(unit),
+  );
   const disabled = await collect(wanted, async unit => ((await unitFiles.stateOf(unit)) === 'disabled' ? [unit] : []));
   const enable = (unit: string) =>
     unitStep('enable', unit, unitFiles, record.units.includes(unit) ? 'muster had disabled it' : '');
@@ -100,8 +102,8 @@ export async function planTakeover(
     ...unlinking,
   ];
 
-  const problem = isLastMissing && last !== undefined ? await whyUnusable(last, lastState, context) : undefined;
-  const notes = await Promise.all(notesFor(config, isClusterDisabled, problem).map(note => forThisNode(note, files)));
+  const problem = isLastMissing && last !== undefined ? await explainUnusable(last, lastState, context) : undefined;
+  const notes = await Promise.all(buildNotes(config, isClusterDisabled, problem).map(note => forThisNode(note, files)));
   notes.push(...(await notesOnDisabled(config, disabled, unitFiles)));
   // muster 0.1.0 disabled the cluster daemons. While pacemaker is missing or masked, install.json keeps listing them,
   // so that they are enabled later.
@@ -110,7 +112,7 @@ export async function planTakeover(
 }
 
 /** systemd runs a unit with a broken drop-in, but then cannot say whether it is enabled. */
-async function whyUnusable(unit: string, state: string, { files }: OfflineContext): Promise<string> {
+async function explainUnusable(unit: string, state: string, { files }: OfflineContext): Promise<string> {
   if (state.startsWith('masked')) return `${unit} is masked`;
 
   const folder = `${unitFolder}/${unit}.d`;
@@ -123,7 +125,7 @@ async function whyUnusable(unit: string, state: string, { files }: OfflineContex
   return `${unit} is missing or has a broken file (see: systemd-analyze verify ${unit})`;
 }
 
-function notesFor({ services }: Config, isClusterDisabled: boolean, daemonProblem: string | undefined): string[] {
+function buildNotes({ services }: Config, isClusterDisabled: boolean, daemonProblem: string | undefined): string[] {
   const notes: string[] = [];
   if (isClusterDisabled)
     notes.push(
@@ -169,7 +171,7 @@ export function isOfTheCluster(unit: string): boolean {
  * Returns the units that `muster install` enables: those that an earlier muster version disabled, and the `services` of a
  * first installation.
  */
-function unitsWanted(services: readonly string[], record: InstallRecord, isFirst: boolean): string[] {
+function listUnitsToEnable(services: readonly string[], record: InstallRecord, isFirst: boolean): string[] {
   if (!isFirst) return record.units.filter(unit => !isOfTheCluster(unit));
   // Enable pacemaker before corosync. If only corosync were enabled, a package upgrade could restart it without
   // pacemaker.

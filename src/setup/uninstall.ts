@@ -31,11 +31,11 @@ import { unitFilesOnline, unitStep } from './unit-files.ts';
 export async function uninstall(context: InstallContext): Promise<boolean> {
   const { files, systemd, say } = context;
   const unitFiles = unitFilesOnline(context);
-  const factsOf = (units: readonly string[]) => Promise.all(units.map(unit => systemd.unit(unit)));
+  const readUnits = (units: readonly string[]) => Promise.all(units.map(unit => systemd.unit(unit)));
 
   const known = await readRecord(files);
   const record = await withUnrecorded(known ?? emptyRecord, files);
-  const own = (await factsOf(unitsToEnable.toReversed())).filter(({ unitFileState }) => unitFileState === 'enabled');
+  const own = (await readUnits(unitsToEnable.toReversed())).filter(({ unitFileState }) => unitFileState === 'enabled');
   const earlier = await planUndoing(record, unitFiles, context);
   const generated = await dropInSteps([], files);
   if (!known && own.length + record.files.length + earlier.removals.length + generated.length === 0) {
@@ -51,7 +51,7 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
     say(`there is no ${recordPath}, so enable by hand whatever started the cluster before muster`);
 
   const linked = earlier.relinking.map(({ unit }) => unit);
-  const { toEnable, toRelink } = await unitsToGiveBack(record, linked, hasEnabledDaemons, context);
+  const { toEnable, toRelink } = await chooseUnitsToRestore(record, linked, hasEnabledDaemons, context);
   const others = record.files.filter(file => !earlier.removals.some(({ path }) => path === file.path));
   const removals = await Promise.all(others.map(file => planRemoval(files, file)));
 
@@ -64,14 +64,14 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
     ...toEnable.map(unit => unitStep('enable', unit, unitFiles)),
     ...own.map(({ name }) => unitStep('disable', name, unitFiles)),
     ...earlier.unlinking,
-    { run: () => forgetRuns(files) },
+    { run: () => removeRunRecords(files) },
     { run: () => removeLoginMessage(context) },
     ...generated,
     ...fileSteps(removals),
     reloadStep(context),
     {
       change: { verb: 'delete', object: `the record of the installation (${recordPath})` },
-      run: () => forget(record, files),
+      run: () => removeInstallRecord(record, files),
     },
   ];
   await runSteps(steps, context);
@@ -86,9 +86,9 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
 
   // Check that the units are really enabled now. Enabling has no effect on a unit without an [Install] section that
   // somebody had linked by hand.
-  const missing = (await factsOf(toEnable)).filter(({ unitFileState }) => unitFileState !== 'enabled');
+  const missing = (await readUnits(toEnable)).filter(({ unitFileState }) => unitFileState !== 'enabled');
   for (const { name } of missing) say(`${name} could not be enabled; see: systemctl status ${shellQuote(name)}`);
-  for (const line of [await whoStartsNow(context), ...wayBack]) say(line);
+  for (const line of [await describeNextBoot(context), ...wayBack]) say(line);
   return missing.length === 0;
 }
 
@@ -104,7 +104,7 @@ async function handBackParkedUnits({ files, systemd, commands, program }: Instal
   await commands.run(['sh', fallback, 'hand-back'], { timeout: 120_000, signal: new AbortController().signal });
 }
 
-async function whoStartsNow({ systemd }: InstallContext): Promise<string> {
+async function describeNextBoot({ systemd }: InstallContext): Promise<string> {
   const daemons = await Promise.all([pacemaker, pacemakerRemote, corosync].map(unit => systemd.unit(unit)));
   const [first] = daemons.filter(({ unitFileState }) => unitFileState === 'enabled');
   if (first === undefined) return 'no daemon of the cluster is enabled, so the next boot starts none';
@@ -113,7 +113,7 @@ async function whoStartsNow({ systemd }: InstallContext): Promise<string> {
   return 'from the next boot on, systemd starts the cluster without muster';
 }
 
-interface GivenBack {
+interface UnitsToRestore {
   /** The units that `muster install` disabled, and that `muster uninstall` enables again. */
   readonly toEnable: readonly string[];
   /**
@@ -126,12 +126,12 @@ interface GivenBack {
  * Chooses which of the units that muster disabled or relinked `muster uninstall` enables again. It prints why it skips
  * a unit, such as a masked one.
  */
-async function unitsToGiveBack(
+async function chooseUnitsToRestore(
   record: InstallRecord,
   linked: readonly string[],
   hasEnabledDaemons: boolean,
   { systemd, files, say }: InstallContext,
-): Promise<GivenBack> {
+): Promise<UnitsToRestore> {
   const reasonToLeave = ({ name, loadState, unitFileState }: UnitFacts): string | undefined => {
     if (loadState === 'masked')
       return `as it is: it is masked; after you have unmasked it: systemctl enable ${shellQuote(name)}`;
@@ -171,13 +171,13 @@ async function unitsToGiveBack(
  * Removes the crash records and the saved last valid configuration. An old crash record must not keep this node out of
  * the cluster after a new installation.
  */
-async function forgetRuns(files: Files): Promise<void> {
+async function removeRunRecords(files: Files): Promise<void> {
   for (const name of guardFiles) await files.remove(`${guardFolder}/${name}`);
   await files.remove(lastValidPath);
   await files.remove(goodStartPath);
 }
 
-async function forget(record: InstallRecord, files: Files): Promise<void> {
+async function removeInstallRecord(record: InstallRecord, files: Files): Promise<void> {
   for (const { replaced } of record.files) if (replaced) await files.remove(replaced.backup);
   const parents = record.files.map(({ path }) => path.slice(0, path.lastIndexOf('/')));
   const dropIns = parents.filter(folder => folder.endsWith('.d') || folder.endsWith('/system-preset'));

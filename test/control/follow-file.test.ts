@@ -5,7 +5,7 @@ const waiting = 'version: 1\nprerequisites: { data: { path: /srv/data } }\n';
 const mended = 'version: 1\n';
 
 interface WaitingBoot {
-  readonly one: CliNode;
+  readonly testNode: CliNode;
   readonly run: Running;
   /** Writes the file, and lets that many seconds pass. */
   write(text: string, seconds: number, path?: string): Promise<void>;

@@ -34,7 +34,7 @@ const longestRun = 15 * 24 * 3_600_000;
  * The most rounds of setImmediate callbacks without simulated time passing. Beyond that, the clock assumes an endless
  * loop and throws.
  */
-const roundsOfAnInstant = 10_000;
+const maxRoundsPerInstant = 10_000;
 
 /** Creates a simulated clock. `startedAt` is the date and time that it shows at the beginning. */
 export function createVirtualClock(startedAt: Date): VirtualClock {
@@ -72,7 +72,7 @@ export function createVirtualClock(startedAt: Date): VirtualClock {
   async function drain(): Promise<void> {
     const hasImmediates = () => process.getActiveResourcesInfo().includes('Immediate');
     for (let round = 0, before = -1; before !== changes || hasImmediates(); round += 1) {
-      if (round > roundsOfAnInstant)
+      if (round > maxRoundsPerInstant)
         fail(`at ${formatDuration(now)} something keeps scheduling work without time passing`);
       before = changes;
       await new Promise(setImmediate);

@@ -28,7 +28,7 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
   readonly units = new Map<string, LiveUnit>();
   protected readonly queue = new Map<LiveUnit, VirtualJob>();
   #lastId = 100;
-  #isPumping = false;
+  #isDispatchScheduled = false;
   #isShuttingDown = false;
 
   constructor(clock: VirtualClock) {
@@ -73,7 +73,7 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
    */
   request(type: JobType, anchor: LiveUnit, mode: Transaction['mode'] = 'replace'): Refusal | undefined {
     const transaction: Transaction = { type, anchor, mode, jobs: new Map() };
-    const refused = this.plan(transaction) ?? this.#destructive(transaction);
+    const refused = this.plan(transaction) ?? this.#refuseIfDestructive(transaction);
     if (refused) return refused;
 
     for (const [unit, wanted] of transaction.jobs) {
@@ -82,7 +82,7 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
       if (queued) this.finish(queued, 'canceled');
       this.enqueue({ id: ++this.#lastId, type: wanted, unit });
     }
-    this.#pump();
+    this.#scheduleDispatch();
     return undefined;
   }
 
@@ -91,7 +91,7 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
     const queued = this.queue.get(unit);
     if (queued?.type === type) {
       queued.ignoresOrder ||= ignoresOrder;
-      this.#pump();
+      this.#scheduleDispatch();
       return undefined;
     }
     if (queued) {
@@ -99,7 +99,7 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
       this.emit('removed', queued.id, 'canceled');
     }
     this.enqueue({ id: ++this.#lastId, type, unit, ignoresOrder });
-    this.#pump();
+    this.#scheduleDispatch();
     return undefined;
   }
 
@@ -129,7 +129,7 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
     }
 
     unit.collect(this.all);
-    if (this.queue.size > 0) this.#pump();
+    if (this.queue.size > 0) this.#scheduleDispatch();
   }
 
   /** Cancels all starts, stops everything, and refuses every start from now on. */
@@ -143,7 +143,7 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
     for (const job of [...this.queue.values()]) if (job.type === 'start') this.finish(job, 'canceled');
     for (const unit of this.all)
       if (!unit.isDown && !this.queue.has(unit)) this.enqueue({ id: ++this.#lastId, type: 'stop', unit });
-    this.#pump();
+    this.#scheduleDispatch();
   }
 
   protected plan(transaction: Transaction): Refusal | undefined {
@@ -168,7 +168,7 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
     for (const name of unit.script.wants ?? []) {
       const trial = { ...transaction, jobs: new Map(transaction.jobs) };
       // As in systemd, a Wants= dependency that cannot be started is left out, and the start request still succeeds.
-      if (!this.#pullIn(name, trial) && !this.#destructive(trial)) transaction.jobs = trial.jobs;
+      if (!this.#pullIn(name, trial) && !this.#refuseIfDestructive(trial)) transaction.jobs = trial.jobs;
     }
     return undefined;
   }
@@ -194,7 +194,7 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
     return isLeftOut || transaction.jobs.has(unit) ? undefined : this.addStart(unit, transaction);
   }
 
-  #destructive({ type, anchor, mode, jobs }: Transaction): Refusal | undefined {
+  #refuseIfDestructive({ type, anchor, mode, jobs }: Transaction): Refusal | undefined {
     const refusal = (name: string, queued: string, wanted: string) => ({
       error: 'TransactionIsDestructive',
       message: `Transaction for ${anchor.script.name}/${type} is destructive (${name} has '${queued}' job queued, but '${wanted}' is included in transaction).`,
@@ -207,11 +207,11 @@ export class VirtualManager extends EventEmitter<{ changed: [LiveUnit]; removed:
     return undefined;
   }
 
-  #pump(): void {
-    if (this.#isPumping) return;
-    this.#isPumping = true;
+  #scheduleDispatch(): void {
+    if (this.#isDispatchScheduled) return;
+    this.#isDispatchScheduled = true;
     this.clock.schedule(0, () => {
-      this.#isPumping = false;
+      this.#isDispatchScheduled = false;
       for (const job of [...this.queue.values()])
         if (!job.isRunning && this.queue.get(job.unit) === job && this.blockers(job).length === 0) this.begin(job);
     });

@@ -70,7 +70,7 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
   const stateOf = (name: string) => unitNamed(name).state(name);
   const unitWatches = createWatches(bus, stateOf, isSameState);
   const nameWatches = createWatches(bus, name => owned.has(name), Object.is);
-  const note = (method: VirtualRequest['method'], subject: string) =>
+  const recordRequest = (method: VirtualRequest['method'], subject: string) =>
     requests.push({ at: manager.clock.now(), method, subject });
   const asSignalled = (state: UnitState, last?: UnitState) => withJob({ ...state, job: last?.job }, state.job?.id);
   const noFiles = () => Promise.reject(new Error('a rehearsal has no unit files'));
@@ -100,7 +100,7 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
   async function request(type: JobType, name: string, signal?: AbortSignal): Promise<JobRequest> {
     if (!bus.isUp) await bus.ready(type);
     signal?.throwIfAborted();
-    note(type, name);
+    recordRequest(type, name);
 
     if (!isUnitName(name)) return { refused: { error: 'InvalidArgs', message: `"${name}" is not the name of a unit` } };
     const unit = manager.find(name);
@@ -111,7 +111,7 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
 
   async function requestAlone(type: JobType, name: string, ignoresOrder: boolean): Promise<Refusal | undefined> {
     await bus.ready(type);
-    note(type, name);
+    recordRequest(type, name);
     const unit = manager.find(name);
     return unit ? manager.requestAlone(type, unit, ignoresOrder) : noSuchUnit(name);
   }
@@ -150,14 +150,14 @@ export function serve(manager: VirtualManager, bus: VirtualBus): VirtualSystemd 
     startAtOnce: name => requestAlone('start', name, true),
     async cancel(id) {
       await bus.ready('cancel');
-      note('cancel', String(id));
+      recordRequest('cancel', String(id));
       const job = manager.job(id);
       if (job) manager.finish(job, 'canceled');
       return job !== undefined;
     },
     async resetFailed(name) {
       await bus.ready('resetFailed');
-      note('resetFailed', name);
+      recordRequest('resetFailed', name);
       manager.find(name)?.resetFailed();
     },
     async jobsBefore(id) {

@@ -27,7 +27,7 @@ const bringsNoDisk = new RegExp(
  */
 const anonymous = /^\/dev\/(disk\/by-(part)?(uuid|label)\/|disk\/by-id\/(dm-uuid-(LVM|CRYPT|VDO)|md-)|dm-\d)/;
 
-export type Origin =
+type DeviceOrigin =
   /**
    * A device comes from `outside` the cluster or from a `cluster` resource. It is `hidden` if its path, such as a UUID
    * link, does not show which.
@@ -43,12 +43,12 @@ export type Origin =
  * Returns a function that says whether a device that a resource needs exists without the cluster, or is created by
  * another resource.
  */
-export function originTest(cib: Cib, { provided }: NodeEvidence): (path: string, user: Resource) => Origin {
+export function originTest(cib: Cib, { provided }: NodeEvidence): (path: string, user: Resource) => DeviceOrigin {
   const ofAgents = (isWanted: (agent: string) => boolean) => cib.resources.filter(({ agent }) => isWanted(agent));
   const attaching = ofAgents(agent => attaches.test(agent));
   const bringing = [...attaching, ...ofAgents(agent => stacks.test(agent))];
   const unknown = ofAgents(agent => ![attaches, stacks, bringsNoDisk].some(known => known.test(agent)));
-  const [afterAttaching, afterUnknown] = [followersOf(attaching, cib), followersOf(unknown, cib)];
+  const [afterAttaching, afterUnknown] = [findLaterResources(attaching, cib), findLaterResources(unknown, cib)];
 
   return (path, { id }) => {
     // Ignore the devices that the resource itself creates. A device that it needs in order to start can only come from
@@ -78,7 +78,7 @@ function isInVolumeGroup(path: string, { parameters }: Resource): boolean {
  * Finds the resources that pacemaker starts after one of the resources in `firsts`, directly or indirectly. Maps the id
  * of each to the id of that earlier resource.
  */
-function followersOf(firsts: readonly Resource[], { startsBefore }: Cib): ReadonlyMap<string, string> {
+function findLaterResources(firsts: readonly Resource[], { startsBefore }: Cib): ReadonlyMap<string, string> {
   const followers = new Map<string, string>();
   for (const { id } of firsts) for (const next of startsBefore.get(id) ?? []) followers.set(next, id);
   // Iterating a Map also visits the entries added meanwhile, so this loop finds resources that follow indirectly too.

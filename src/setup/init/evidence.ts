@@ -82,7 +82,7 @@ const withDropIns = ['corosync.service', 'pacemaker.service', 'pcsd.service', 'r
  */
 const dropInRoots = ['/etc/systemd/system', '/usr/local/lib/systemd/system'];
 
-interface EvidencePorts extends Pick<Ports, 'files' | 'commands'> {
+interface InventoryPorts extends Pick<Ports, 'files' | 'commands'> {
   readonly systemd: Pick<Ports['systemd'], 'unitFiles' | 'list' | 'unit' | 'details' | 'settings' | 'order'>;
   readonly network: Pick<Ports['network'], 'resolve'>;
 }
@@ -91,21 +91,21 @@ interface EvidencePorts extends Pick<Ports, 'files' | 'commands'> {
  * Collects the configuration that `muster init` needs, such as corosync.conf, the CIB and fstab. It lists unreadable
  * sources in `unseen` and continues.
  */
-export async function gather(ports: EvidencePorts, signal: AbortSignal): Promise<NodeEvidence> {
+export async function gather(ports: InventoryPorts, signal: AbortSignal): Promise<NodeEvidence> {
   const { files, commands } = ports;
   const unseen: string[] = [];
   const misread: string[] = [];
 
-  const attempt = <Value>(what: string, pending: Promise<Value>) =>
+  const orNoteUnreadable = <Value>(what: string, pending: Promise<Value>) =>
     pending.catch((error: unknown) => void unseen.push(`${what}: cannot be read (${messageOf(error)})`));
   const read = async (path: string) => {
-    const text = await attempt(path, files.read(path));
+    const text = await orNoteUnreadable(path, files.read(path));
     const wrong = misreading(path, text ?? '');
     if (wrong !== undefined) misread.push(`${wrong.message}; ${wrong.remedy}`);
     return asMeant(path, text);
   };
-  const isThere = async (path: string) => (await attempt(path, files.entry(path))) !== undefined;
-  const list = async (folder: string) => (await attempt(folder, files.list(folder))) ?? [];
+  const isThere = async (path: string) => (await orNoteUnreadable(path, files.entry(path))) !== undefined;
+  const list = async (folder: string) => (await orNoteUnreadable(folder, files.list(folder))) ?? [];
   const readAll = async (folder: string, suffix: string) => {
     const paths = (await list(folder)).filter(name => name.endsWith(suffix)).map(name => `${folder}/${name}`);
     return Promise.all(paths.sort().map(async path => ({ path, text: (await read(path)) ?? '' })));
@@ -121,10 +121,10 @@ export async function gather(ports: EvidencePorts, signal: AbortSignal): Promise
     corosyncConf: await read(usualConf),
     hasAuthkey: await isThere(authkeyPath),
     hosts: (await read('/etc/hosts')) ?? '',
-    cib: await attempt(cibPath, readCib(files)),
+    cib: await orNoteUnreadable(cibPath, readCib(files)),
     fstab: (await read(fstabPath)) ?? '',
     drbd: (await readAll(drbdFolder, '.res')).map(({ text }) => text),
-    iscsiTargets: (await attempt('the records of iSCSI targets', automaticTargets(files))) ?? [],
+    iscsiTargets: (await orNoteUnreadable('the records of iSCSI targets', automaticTargets(files))) ?? [],
     sbd: await daemonSettings('sbd', { read }),
     usesMultipath:
       (await isThere('/etc/multipath.conf')) ||
@@ -132,16 +132,16 @@ export async function gather(ports: EvidencePorts, signal: AbortSignal): Promise
       (await readAll('/etc/multipath/conf.d', '.conf')).length > 0 ||
       (await list('/dev/disk/by-id')).some(name => name.startsWith('dm-uuid-mpath-')),
     dropIns: await dropIns,
-    unitFiles: await attempt('the unit files of systemd', unitFilesOf(ports, signal)),
+    unitFiles: await orNoteUnreadable('the unit files of systemd', readUnitFileStates(ports, signal)),
     ownAddresses: 'links' in reading ? reading.links.flatMap(({ addresses }) => addresses) : [],
   };
 
   const resources = found.cib?.resources ?? [];
   const [resolved, physicalVolumes = new Map(), missingDevices, needs] = await Promise.all([
     resolveServers(found, ports, signal),
-    attempt('the disks of the volume groups', physicalVolumesOf(resources, ports, signal)),
-    missingDevicesOf(resources, ports),
-    attempt('what the resources need', needsOf(resources, ports, signal)).then((seen = []) => seen),
+    orNoteUnreadable('the disks of the volume groups', readPhysicalVolumes(resources, ports, signal)),
+    findMissingDevices(resources, ports),
+    orNoteUnreadable('what the resources need', readResourceNeeds(resources, ports, signal)).then((seen = []) => seen),
   ]);
   const unresolved = [...resolved].flatMap(([name, addresses]) => (addresses.length === 0 ? name : []));
   if (unresolved.length > 0)
@@ -153,7 +153,11 @@ export async function gather(ports: EvidencePorts, signal: AbortSignal): Promise
   return { ...found, provided, needs, resolved, physicalVolumes, missingDevices, unseen, misread };
 }
 
-async function needsOf(resources: readonly Resource[], ports: EvidencePorts, signal: AbortSignal): Promise<Need[]> {
+async function readResourceNeeds(
+  resources: readonly Resource[],
+  ports: InventoryPorts,
+  signal: AbortSignal,
+): Promise<Need[]> {
   if (resources.length === 0) return [];
   // The node has no file yet, and the search reads nothing from it.
   const { config } = readConfig([{ file: 'muster.yaml', text: 'version: 1' }]);
@@ -162,7 +166,7 @@ async function needsOf(resources: readonly Resource[], ports: EvidencePorts, sig
 
 async function resolveServers(
   { fstab, cib, iscsiTargets, hosts }: Pick<NodeEvidence, 'fstab' | 'cib' | 'iscsiTargets' | 'hosts'>,
-  { network }: EvidencePorts,
+  { network }: InventoryPorts,
   signal: AbortSignal,
 ): Promise<NodeEvidence['resolved']> {
   const ofResources = (cib?.resources ?? []).flatMap(({ agent, parameters }) => {
@@ -188,9 +192,9 @@ export function portalOf(text: string): Server {
  * Maps each LVM volume group to the /dev/disk/by-id links of its disks. It leaves out a group if a disk has no such
  * link, because muster could not wait for that disk.
  */
-async function physicalVolumesOf(
+async function readPhysicalVolumes(
   resources: readonly Resource[],
-  { commands, files }: EvidencePorts,
+  { commands, files }: InventoryPorts,
   signal: AbortSignal,
 ): Promise<NodeEvidence['physicalVolumes']> {
   if (!resources.some(({ agent }) => /:LVM(-activate)?$/.test(agent))) return new Map();
@@ -215,9 +219,9 @@ async function physicalVolumesOf(
  * Returns the device paths that cluster resources name but that do not exist on this node. It returns none while
  * pacemaker is down, because a disk may then just be late.
  */
-async function missingDevicesOf(
+async function findMissingDevices(
   resources: readonly Resource[],
-  { systemd, files }: EvidencePorts,
+  { systemd, files }: InventoryPorts,
 ): Promise<Set<string>> {
   const [state] = await systemd.list([pacemaker]).catch(logErrorAndUse([]));
   if (!isUp(state)) return new Set();
@@ -230,8 +234,8 @@ async function missingDevicesOf(
  * Lists the unit files and their states. If systemd is too busy to answer or does not run, as in a chroot, `systemctl
  * --root=/` reads them from disk.
  */
-async function unitFilesOf(
-  { systemd, commands }: EvidencePorts,
+async function readUnitFileStates(
+  { systemd, commands }: InventoryPorts,
   signal: AbortSignal,
 ): Promise<readonly UnitFileState[]> {
   try {
@@ -265,8 +269,8 @@ export function exists({ unitFiles }: NodeEvidence, unit: string): boolean {
  * True if this node runs pacemaker_remote in place of corosync and pacemaker. A missing corosync.conf is not enough,
  * because the cluster may not be set up yet. So pacemaker_remote must also be enabled, or corosync be absent.
  */
-export function isRemoteNode(evidence: NodeEvidence): boolean {
-  if (evidence.corosyncConf !== undefined || evidence.unitFiles === undefined) return false;
-  if (!exists(evidence, 'pacemaker_remote.service')) return false;
-  return isEnabled(evidence, 'pacemaker_remote.service') || !exists(evidence, 'corosync.service');
+export function isRemoteNode(inventory: NodeEvidence): boolean {
+  if (inventory.corosyncConf !== undefined || inventory.unitFiles === undefined) return false;
+  if (!exists(inventory, 'pacemaker_remote.service')) return false;
+  return isEnabled(inventory, 'pacemaker_remote.service') || !exists(inventory, 'corosync.service');
 }

@@ -10,21 +10,21 @@ import { leftOutRemarks } from './shorten.ts';
  * Matches system mount points that `muster init` never proposes. Either no cluster needs them, or they are mounted
  * before muster starts.
  */
-const ofTheSystem = /^\/((boot|dev|proc|sys|run|media)(\/.*)?|var\/log\/audit|etc|tmp|root)?$/;
+const systemMountPattern = /^\/((boot|dev|proc|sys|run|media)(\/.*)?|var\/log\/audit|etc|tmp|root)?$/;
 /**
  * Matches mount points such as /usr and /opt, which may hold the cluster's programs. They need a prerequisite only if
  * they are remote or `nofail`, because otherwise systemd waits for them.
  */
-const ofPrograms = /^\/(home|opt|(usr|var)(\/\w+)?)$/;
+const programMountPattern = /^\/(home|opt|(usr|var)(\/\w+)?)$/;
 const virtual = new Set(['swap', 'tmpfs', 'proc', 'sysfs', 'devpts', 'devtmpfs', 'cgroup', 'cgroup2', 'debugfs']);
 
 const onAccess = 'systemd mounts it at the first access';
 
-export function fstabPart(evidence: NodeEvidence): Part {
-  const mounts = readFstab(evidence.fstab).filter(
-    mount => mount.unit && !virtual.has(mount.type) && !isThereBefore(mount),
+export function fstabPart(inventory: NodeEvidence): Part {
+  const mounts = readFstab(inventory.fstab).filter(
+    mount => mount.unit && !virtual.has(mount.type) && !isMountedBeforeMuster(mount),
   );
-  const checked = mounts.map(mount => ({ mount, because: whyLeftOut(mount, evidence) }));
+  const checked = mounts.map(mount => ({ mount, because: whyLeftOut(mount, inventory) }));
   const wanted = checked.filter(({ because }) => because === undefined).map(({ mount }) => mount);
   const automounts = checked.filter(({ because }) => because === onAccess).map(({ mount }) => mount);
   const fromServers = automounts.filter(mount => serversOf(mount).length > 0);
@@ -33,7 +33,7 @@ export function fstabPart(evidence: NodeEvidence): Part {
   return {
     heading: 'File systems of /etc/fstab that the cluster does not mount itself.',
     // For an automount, wait only for its server, because the first access fails if the server is not there yet.
-    proposals: [...wanted.flatMap(mountProposals), ...fromServers.flatMap(serverProposals)],
+    proposals: [...wanted.flatMap(proposeMount), ...fromServers.flatMap(serverProposals)],
     stopAfterPacemaker: fromServers.flatMap(({ unit }) => unit ?? []),
     remarks: leftOutRemarks(leftOut),
     taken: [`${fstabPath}: ${shortList(wanted.map(({ path }) => path)) || 'nothing that the cluster needs'}`],
@@ -41,20 +41,20 @@ export function fstabPart(evidence: NodeEvidence): Part {
 }
 
 /** Returns why `muster init` must not wait for a mount, or undefined if it may. */
-export function whyLeftOut(mount: Mount, evidence: NodeEvidence): string | undefined {
-  const ofCluster = whyOfCluster(mount, evidence);
+export function whyLeftOut(mount: Mount, inventory: NodeEvidence): string | undefined {
+  const ofCluster = whyOfCluster(mount, inventory);
   if (ofCluster !== undefined) return ofCluster;
   if (isAutomount(mount)) return onAccess;
   return isNoauto(mount) ? 'it is noauto in fstab' : undefined;
 }
 
-function isThereBefore(mount: Mount): boolean {
+function isMountedBeforeMuster(mount: Mount): boolean {
   const { path, options } = mount;
   const isLate = serversOf(mount).length > 0 || options.includes('_netdev') || options.includes('nofail');
-  return ofTheSystem.test(path) || (ofPrograms.test(path) && !isLate);
+  return systemMountPattern.test(path) || (programMountPattern.test(path) && !isLate);
 }
 
-function mountProposals(mount: Mount): Proposal[] {
+function proposeMount(mount: Mount): Proposal[] {
   const { path, options, unit = '' } = mount;
   const noted = options.filter(option => ['_netdev', 'nofail'].includes(option));
   const reason = `${path} in /etc/fstab, from ${mount.source}${noted.length > 0 ? ` (${noted.join(', ')})` : ''}`;

@@ -6,17 +6,19 @@ import type { NodeEvidence } from './evidence.ts';
 import { whyLeftOut, serverProposals } from './mounts.ts';
 import { keyOf, type Part, type Proposal } from './proposal.ts';
 
-export function needsPart(evidence: NodeEvidence): Part {
-  // Only the evidence has the addresses of this node, behind which Pacemaker may run the server of a mount.
-  const needs = evidence.needs.filter(({ mount }) => mount === undefined || whyLeftOut(mount, evidence) === undefined);
+export function needsPart(inventory: NodeEvidence): Part {
+  // Only the inventory has the addresses of this node, behind which Pacemaker may run the server of a mount.
+  const needs = inventory.needs.filter(
+    ({ mount }) => mount === undefined || whyLeftOut(mount, inventory) === undefined,
+  );
   return {
     heading: 'The mounts and services that the resources need, and that the boot starts.',
-    proposals: needs.flatMap(proposalsFor),
+    proposals: needs.flatMap(proposeForNeed),
     taken: needs.length > 0 ? [`${cibPath}: resources need ${shortList(needs.map(labelOf))}`] : [],
   };
 }
 
-function proposalsFor(need: Need): Proposal[] {
+function proposeForNeed(need: Need): Proposal[] {
   const servers = need.mount ? serverProposals(need.mount) : [];
   const reason = `for ${joinNames(need.resources, mostNamed)}`;
   return [...servers, { ...entryFor(need), after: servers.map(keyOf), reason }];

@@ -20,8 +20,8 @@ const qnetdPort = '5403';
  * Proposes a prerequisite for the host of the quorum device. Ring addresses need none, because muster reads them from
  * corosync.conf at each boot.
  */
-export function quorumPart(evidence: NodeEvidence): Part {
-  const { corosyncConf: conf } = evidence;
+export function quorumPart(inventory: NodeEvidence): Part {
+  const { corosyncConf: conf } = inventory;
   const heading = 'The quorum device.';
   if (conf === undefined) return { heading, proposals: [], taken: [`${usualConf}: missing`] };
   const nodes = shortList(clusterNodes(conf).map(({ name }) => name)) || 'none';
@@ -31,7 +31,7 @@ export function quorumPart(evidence: NodeEvidence): Part {
   const host = device?.get('host');
   if (host === undefined) return { heading, proposals: [], taken };
   const fields = { tcp: hostAndPort(host, device?.get('port') ?? qnetdPort) };
-  const proposal = { name: 'qdevice-host', fields, limit: briefLimit(evidence), reason: 'its host in corosync.conf' };
+  const proposal = { name: 'qdevice-host', fields, limit: briefLimit(inventory), reason: 'its host in corosync.conf' };
   return { heading, proposals: [proposal], taken };
 }
 
@@ -55,20 +55,20 @@ export function remotePart({ hasAuthkey }: NodeEvidence): Part {
  * Proposes prerequisites for the network interfaces and addresses that IP and DRBD resources need. Their timeout is
  * short, because peers may fence a node that joins late. Such a network often also carries a spare corosync ring.
  */
-export function interfacePart(evidence: NodeEvidence): Part {
+export function interfacePart(inventory: NodeEvidence): Part {
   const heading =
     'The networks of resources. The wait is short, because the other nodes may fence a node that is late.';
-  const resources = (evidence.cib?.resources ?? []).filter(({ isDisabled }) => !isDisabled);
-  const proposals = resources.flatMap(resource => networkOf(resource, evidence));
+  const resources = (inventory.cib?.resources ?? []).filter(({ isDisabled }) => !isDisabled);
+  const proposals = resources.flatMap(resource => proposeNetwork(resource, inventory));
   const found = shortList([...new Set(proposals.map(thingOf))]);
   return { heading, proposals, taken: found ? [`${cibPath}: networks to wait for: ${found}`] : [] };
 }
 
-function networkOf({ id, agent, parameters }: Resource, evidence: NodeEvidence): Proposal[] {
-  const limit = briefLimit(evidence);
+function proposeNetwork({ id, agent, parameters }: Resource, inventory: NodeEvidence): Proposal[] {
+  const limit = briefLimit(inventory);
   if (agent.endsWith(':drbd')) {
     const resource = parameters.get('drbd_resource') ?? '';
-    const address = replicationAddressOf(resource, evidence);
+    const address = findReplicationAddress(resource, inventory);
     const reason = `the replication address of DRBD's ${resource}`;
     return address
       ? [{ name: nameFrom(`replication-${resource}`, 'replication'), fields: { address }, limit, reason }]
@@ -78,16 +78,16 @@ function networkOf({ id, agent, parameters }: Resource, evidence: NodeEvidence):
   if (!/:IPaddr2?$/.test(agent)) return [];
 
   const [link = ''] = (parameters.get('nic') ?? '').split(':');
-  if (link === 'lo' || evidence.provided.some(({ links }) => links.includes(link))) return [];
+  if (link === 'lo' || inventory.provided.some(({ links }) => links.includes(link))) return [];
   if (link !== '')
     return [{ name: nameFrom(`link-${link}`, 'link'), fields: { link }, limit, reason: `the interface of ${id}` }];
 
-  const address = ownAddressBeside(parameters.get('ip') ?? '', evidence);
+  const address = findOwnAddressInSubnet(parameters.get('ip') ?? '', inventory);
   const reason = `the address of this node by which ${id} finds its interface`;
   return address ? [{ name: nameFrom(`address-${address}`, 'address'), fields: { address }, limit, reason }] : [];
 }
 
-function replicationAddressOf(resource: string, { drbd, hostname }: NodeEvidence): string | undefined {
+function findReplicationAddress(resource: string, { drbd, hostname }: NodeEvidence): string | undefined {
   const own = drbdSection([drbdSection(drbd, 'resource', resource)], 'on', hostname);
   return canonicalAddress(/\baddress\s+(?:ipv[46]\s+)?\[?([0-9A-Fa-f:.]+?)\]?:\d+\s*;/.exec(own)?.[1] ?? '');
 }
@@ -96,7 +96,7 @@ function replicationAddressOf(resource: string, { drbd, hostname }: NodeEvidence
  * Returns this node's static address in the same subnet as the floating address `ip`. Returns undefined if that is a
  * ring address, because muster waits for those anyway.
  */
-function ownAddressBeside(
+function findOwnAddressInSubnet(
   ip: string,
   { ownAddresses, provided, corosyncConf = '', hosts }: NodeEvidence,
 ): string | undefined {
@@ -121,36 +121,38 @@ const withoutTcp =
   /fence_(ipmilan|idrac|ilo3|ilo4|ilo5|imm|ipmilanplus|\w+_snmp|ifmib|cisco_mds|ibmblade|intelmodular|emerson|ipdu|lindypdu)$/;
 
 /** Proposes the addresses and disks of the fence devices in the CIB. A cluster that cannot fence does not recover. */
-export function fencingPart(evidence: NodeEvidence): Part {
-  const { cib, hostname } = evidence;
+export function fencingPart(inventory: NodeEvidence): Part {
+  const { cib, hostname } = inventory;
   const heading = 'The fence devices. A node that cannot reach them cannot fence, so muster waits a moment for them.';
   const resources = cib && isFencingOn(cib) ? cib.resources : [];
   const devices = resources.filter(({ agent, isDisabled }) => agent.startsWith('stonith:') && !isDisabled);
-  const reached = devices.filter(device => !isOfThisNode(device, hostname)).flatMap(device => reach(device, evidence));
-  const proposals = [...reached, ...devices.flatMap(device => disksOf(device, evidence))];
+  const reached = devices
+    .filter(device => !fencesOnlyThisNode(device, hostname))
+    .flatMap(device => proposeFenceAddress(device, inventory));
+  const proposals = [...reached, ...devices.flatMap(device => proposeFenceDisks(device, inventory))];
   const found = shortList(proposals.map(thingOf));
   return { heading, proposals, taken: found ? [`${cibPath}: fence devices at ${found}`] : [] };
 }
 
-function disksOf({ id, agent, parameters }: Resource, evidence: NodeEvidence): Proposal[] {
+function proposeFenceDisks({ id, agent, parameters }: Resource, inventory: NodeEvidence): Proposal[] {
   if (!/:(fence_(sbd|scsi|mpath)|external\/sbd)$/.test(agent)) return [];
   const listed = (parameters.get('devices') ?? parameters.get('sbd_device') ?? '').split(/[\s,;]+/);
   // Skip the disks in sbd's own SBD_DEVICE, which already have a required prerequisite. Other disks of a fence device
   // get only a short wait.
-  const paths = listed.filter(path => deviceOf(path) === path && !sbdDisks(evidence).includes(path));
+  const paths = listed.filter(path => deviceOf(path) === path && !sbdDisks(inventory).includes(path));
   return paths.map(path =>
-    deviceProposal(path, { limit: briefLimit(evidence), reason: `a disk of the fence device ${id}` }),
+    deviceProposal(path, { limit: briefLimit(inventory), reason: `a disk of the fence device ${id}` }),
   );
 }
 
 /** True if the device fences only this node. This node does not need it, because no node fences itself. */
-function isOfThisNode({ parameters }: Resource, hostname: string): boolean {
+function fencesOnlyThisNode({ parameters }: Resource, hostname: string): boolean {
   const listed = parameters.get('pcmk_host_list')?.match(/[^\s,;]+/g) ?? [];
   const hosts = [...listed, ...(parameters.get('pcmk_host_map')?.match(/[^\s;:=]+(?=[:=])/g) ?? [])];
   return hosts.length > 0 && hosts.every(host => host === hostname);
 }
 
-function reach({ id, agent, parameters }: Resource, evidence: NodeEvidence): Proposal[] {
+function proposeFenceAddress({ id, agent, parameters }: Resource, inventory: NodeEvidence): Proposal[] {
   const host = addressNames.map(name => parameters.get(name)).find(Boolean) ?? '';
   // Skip a fence device whose address is not a single host name or IP address. Some fence agents take a URL or a list
   // there.
@@ -158,5 +160,5 @@ function reach({ id, agent, parameters }: Resource, evidence: NodeEvidence): Pro
   const port = parameters.get('ipport') ?? '';
   const fields = /^\d+$/.test(port) && !withoutTcp.test(agent) ? { tcp: hostAndPort(host, port) } : { ping: host };
   const name = nameFrom(`fence-${id.replace(/^(fence|stonith|st)[-_]/, '')}`, 'fence');
-  return [{ name, fields, limit: briefLimit(evidence), reason: `the address of the fence device ${id}` }];
+  return [{ name, fields, limit: briefLimit(inventory), reason: `the address of the fence device ${id}` }];
 }

@@ -92,9 +92,9 @@ export function keyOf(proposal: Proposal): string {
 }
 
 /** Makes the name of a prerequisite from any text, so that `/srv/data` becomes `srv-data`. */
-export function nameFrom(text: string, otherwise: string): string {
+export function nameFrom(text: string, fallback: string): string {
   const name = text.replaceAll(/[^A-Za-z0-9_.]+/g, '-').replaceAll(/^[^A-Za-z0-9]+|[-.]+$/g, '');
-  return name.slice(0, 48) || otherwise;
+  return name.slice(0, 48) || fallback;
 }
 
 export function hostAndPort(host: string, port: string): string {

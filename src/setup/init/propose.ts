@@ -27,31 +27,31 @@ export interface Starter {
   readonly choice: readonly string[];
 }
 
-export function propose(evidence: NodeEvidence, schemaPath: string, { requireStorage = false } = {}): Starter {
-  const daemons = daemonPart(evidence);
-  const storage = storagePart(evidence, requireStorage);
+export function propose(inventory: NodeEvidence, schemaPath: string, { requireStorage = false } = {}): Starter {
+  const daemons = daemonPart(inventory);
+  const storage = storagePart(inventory, requireStorage);
   const found = [
-    isRemoteNode(evidence) ? remotePart(evidence) : quorumPart(evidence),
-    sbdPart(evidence),
+    isRemoteNode(inventory) ? remotePart(inventory) : quorumPart(inventory),
+    sbdPart(inventory),
     storage,
-    interfacePart(evidence),
-    fencingPart(evidence),
-    needsPart(evidence),
-    fstabPart(evidence),
+    interfacePart(inventory),
+    fencingPart(inventory),
+    needsPart(inventory),
+    fstabPart(inventory),
     daemons,
-    dropInPart(evidence, daemons.stopAfterPacemaker ?? []),
-    timePart(evidence),
+    dropInPart(inventory, daemons.stopAfterPacemaker ?? []),
+    timePart(inventory),
   ];
 
-  const parts = merged(found.map(shortened));
+  const parts = mergeDuplicates(found.map(shortened));
   return {
-    text: render({ parts, services: unusualServices(evidence), schemaPath }, evidence),
-    taken: [...parts.flatMap(({ taken }) => taken), ...evidence.unseen, ...evidence.misread],
-    choice: choiceOf(storage, requireStorage),
+    text: render({ parts, services: unusualServices(inventory), schemaPath }, inventory),
+    taken: [...parts.flatMap(({ taken }) => taken), ...inventory.unseen, ...inventory.misread],
+    choice: explainStorageChoice(storage, requireStorage),
   };
 }
 
-function choiceOf({ proposals }: Part, requireStorage: boolean): string[] {
+function explainStorageChoice({ proposals }: Part, requireStorage: boolean): string[] {
   if (!requireStorage) {
     return [
       `if the storage of a resource stays away, the cluster starts without it after ${formatDuration(limits.storage)}`,
@@ -67,7 +67,7 @@ function choiceOf({ proposals }: Part, requireStorage: boolean): string[] {
  * Merges proposed prerequisites that wait for the same thing, and keeps the longest timeout. If different ones share a
  * name, it appends a number.
  */
-function merged(parts: readonly Part[]): Part[] {
+function mergeDuplicates(parts: readonly Part[]): Part[] {
   const alike = Map.groupBy(
     parts.flatMap(({ proposals }) => proposals),
     keyOf,
@@ -75,7 +75,7 @@ function merged(parts: readonly Part[]): Part[] {
   const nameByKey = new Map<string, string>();
   const names = new Set(['corosync-config']);
 
-  const named = (proposal: Proposal): Proposal[] => {
+  const assignName = (proposal: Proposal): Proposal[] => {
     // Drop a duplicate prerequisite, and one whose path or name has control characters or undecodable bytes. Those
     // would make muster.yaml invalid.
     if (/\p{Cc}|\ufffd/u.test(thingOf(proposal)) || nameByKey.has(keyOf(proposal))) return [];
@@ -86,28 +86,28 @@ function merged(parts: readonly Part[]): Part[] {
     return [{ ...proposal, name }];
   };
 
-  const settled = (proposal: Proposal): Proposal => {
+  const resolveTimeoutAndAfter = (proposal: Proposal): Proposal => {
     const limit = Math.max(...(alike.get(keyOf(proposal)) ?? []).map(duplicate => duplicate.limit));
     const after = [...new Set(proposal.after)].flatMap(key => nameByKey.get(key) ?? []);
     return { ...proposal, limit, fields: after.length > 0 ? { ...proposal.fields, after } : proposal.fields };
   };
 
-  const unique = parts.map(part => ({ ...part, proposals: part.proposals.flatMap(named) }));
-  return unique.map(part => ({ ...part, proposals: part.proposals.map(settled) }));
+  const unique = parts.map(part => ({ ...part, proposals: part.proposals.flatMap(assignName) }));
+  return unique.map(part => ({ ...part, proposals: part.proposals.map(resolveTimeoutAndAfter) }));
 }
 
 /**
  * Returns the `services:` list for a pacemaker_remote node or one without pacemaker. Other nodes get undefined, because
  * a written copy of the default list would become wrong when the node changes.
  */
-function unusualServices(evidence: NodeEvidence): Value[] | undefined {
-  const pcsd = exists(evidence, 'pcsd.service') ? [{ unit: 'pcsd', required: false }] : [];
-  if (isRemoteNode(evidence)) return ['pacemaker_remote', ...pcsd];
+function unusualServices(inventory: NodeEvidence): Value[] | undefined {
+  const pcsd = exists(inventory, 'pcsd.service') ? [{ unit: 'pcsd', required: false }] : [];
+  if (isRemoteNode(inventory)) return ['pacemaker_remote', ...pcsd];
 
   // A node may have corosync but no pacemaker, because some platforms bring their own resource manager.
-  const isCorosyncAlone = exists(evidence, 'corosync.service') && !exists(evidence, 'pacemaker.service');
+  const isCorosyncAlone = exists(inventory, 'corosync.service') && !exists(inventory, 'pacemaker.service');
   if (!isCorosyncAlone) return undefined;
   const hasDevice =
-    quorumOptions(evidence.corosyncConf ?? '').hasDevice && exists(evidence, 'corosync-qdevice.service');
+    quorumOptions(inventory.corosyncConf ?? '').hasDevice && exists(inventory, 'corosync-qdevice.service');
   return ['corosync', ...(hasDevice ? ['corosync-qdevice'] : []), ...pcsd];
 }

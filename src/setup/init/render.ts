@@ -5,7 +5,7 @@ import { inOneLine, type Value } from '../../lib/yaml-line.ts';
 import { isRemoteNode, type NodeEvidence } from './evidence.ts';
 import { limits, type Part, type Proposal } from './proposal.ts';
 
-export interface Content {
+interface ProposedContent {
   readonly parts: readonly Part[];
   /** The entries of `services:`, or undefined if the default is right. muster works out the default at each boot. */
   readonly services: readonly Value[] | undefined;
@@ -18,8 +18,8 @@ stack: { followPeers: true }`;
 const ownService = `  # To wait for a service of your own, remove the # in the next line and change the names.
   # mystore: { unit: mystore.service }`;
 
-export function render({ parts, services, schemaPath }: Content, evidence: NodeEvidence): string {
-  const { hostname, unseen } = evidence;
+export function render({ parts, services, schemaPath }: ProposedContent, inventory: NodeEvidence): string {
+  const { hostname, unseen } = inventory;
   const stopLater = [...new Set(parts.flatMap(({ stopAfterPacemaker = [] }) => stopAfterPacemaker))];
   const head = [
     `yaml-language-server: $schema=${schemaPath}`,
@@ -32,7 +32,7 @@ export function render({ parts, services, schemaPath }: Content, evidence: NodeE
     head.map(text => comment(text)).join('\n#\n'),
     'version: 1',
     '# For all prerequisites together. After that, muster keeps trying at boot, but `muster up` by hand ends.\ndeadline: 10min',
-    ...(isRemoteNode(evidence) ? [] : [followPeers]),
+    ...(isRemoteNode(inventory) ? [] : [followPeers]),
     `prerequisites:\n${[...parts.flatMap(section), ownService].join('\n\n')}`,
     ...list(
       'Resources may need these units to stop. muster does not wait for them, because they may start only on demand.',

@@ -4,7 +4,7 @@ import { count, joinNames, mostNamed } from '../../lib/text.ts';
 import { keyOf, limits, nameFrom, thingOf, type Part, type Proposal } from './proposal.ts';
 
 /** muster shortens a section of the file that has more entries than this. */
-const mostEntries = 12;
+const maxEntries = 12;
 
 export interface LeftOut {
   readonly thing: string;
@@ -31,17 +31,17 @@ export function leftOutRemarks(all: readonly LeftOut[]): string[] {
 }
 
 /**
- * Shortens a section of muster.yaml that has more than `mostEntries` prerequisites. Similar devices merge into one
+ * Shortens a section of muster.yaml that has more than `maxEntries` prerequisites. Similar devices merge into one
  * wildcard entry with `count:`. Optional entries beyond the maximum are dropped and named in a comment.
  */
 export function shortened(part: Part): Part {
   const unique = withoutRepeats(part.proposals);
-  if (unique.length <= mostEntries) return { ...part, proposals: unique };
+  if (unique.length <= maxEntries) return { ...part, proposals: unique };
 
   const devices = unique.filter(({ fields }) => 'device' in fields);
   const others = unique.filter(({ fields }) => !('device' in fields));
-  const all = [...patternsOf(devices), ...others];
-  const kept = all.filter(({ limit }, place) => place < mostEntries || limit === limits.required);
+  const all = [...mergeIntoPatterns(devices), ...others];
+  const kept = all.filter(({ limit }, place) => place < maxEntries || limit === limits.required);
   const because = 'this file has to stay short; add it if the cluster needs it';
   const dropped = all
     .filter(proposal => !kept.includes(proposal))
@@ -55,8 +55,8 @@ function withoutRepeats(proposals: readonly Proposal[]): Proposal[] {
   return alike.map(same => same.reduce((longest, other) => (other.limit > longest.limit ? other : longest)));
 }
 
-function patternsOf(devices: readonly Proposal[]): Proposal[] {
-  const groups = Map.groupBy(devices, proposal => `${proposal.limit} ${familyOf(thingOf(proposal))}`);
+function mergeIntoPatterns(devices: readonly Proposal[]): Proposal[] {
+  const groups = Map.groupBy(devices, proposal => `${proposal.limit} ${getDeviceFamily(thingOf(proposal))}`);
   return [...groups.values()].flatMap(group => {
     const [first] = group;
     if (first === undefined || group.length === 1) return group;
@@ -71,7 +71,7 @@ function patternsOf(devices: readonly Proposal[]): Proposal[] {
  * Returns a key that groups device paths by their folder under /dev and their depth, so that one wildcard pattern can
  * cover each group.
  */
-function familyOf(path: string): string {
+function getDeviceFamily(path: string): string {
   const folder = /^\/dev\/(disk\/[^/]+|mapper)\//.exec(path)?.[1] ?? '';
   return `${folder} ${path.split('/').length}`;
 }

@@ -40,13 +40,13 @@ interface Storage {
   readonly unnamed: string[];
 }
 
-export function storagePart(evidence: NodeEvidence, requireStorage: boolean): Part {
-  const { cib } = evidence;
-  const heading = `The storage of the cluster's resources, without what a resource provides itself. ${tradeOf(requireStorage)}`;
-  if (!cib) return { heading, proposals: sanProposals(evidence, 'none'), taken: [`${cibPath}: missing`] };
+export function storagePart(inventory: NodeEvidence, requireStorage: boolean): Part {
+  const { cib } = inventory;
+  const heading = `The storage of the cluster's resources, without what a resource provides itself. ${describeTradeOff(requireStorage)}`;
+  if (!cib) return { heading, proposals: sanProposals(inventory, 'none'), taken: [`${cibPath}: missing`] };
 
-  const { proposals: own, leftOut, unnamed } = storageOf(cib, evidence, requireStorage);
-  const proposals = [...sanProposals(evidence, disksOf(cib, own, unnamed)), ...own];
+  const { proposals: own, leftOut, unnamed } = collectStorage(cib, inventory, requireStorage);
+  const proposals = [...sanProposals(inventory, classifyDisks(cib, own, unnamed)), ...own];
   const remarks = leftOutRemarks(leftOut);
   if (unnamed.length > 0) {
     const example = 'lun: { device: /dev/disk/by-id/... }';
@@ -61,32 +61,32 @@ export function storagePart(evidence: NodeEvidence, requireStorage: boolean): Pa
   return { heading, proposals, remarks, taken: [`${cibPath}: ${resources}${result}`] };
 }
 
-function tradeOf(requireStorage: boolean): string {
+function describeTradeOff(requireStorage: boolean): string {
   if (requireStorage) return 'One missing disk or server keeps this whole node down.';
   return `After ${formatDuration(limits.storage)} the cluster starts without it. To wait without a limit, remove timeout and required.`;
 }
 
-function storageOf(cib: Cib, evidence: NodeEvidence, requireStorage: boolean): Storage {
+function collectStorage(cib: Cib, inventory: NodeEvidence, requireStorage: boolean): Storage {
   const storage: Storage = { proposals: [], leftOut: [], unnamed: [] };
   const leaveOut = (thing: string, because: string) => storage.leftOut.push({ thing, because });
-  const originOf = originTest(cib, evidence);
+  const classifyOrigin = originTest(cib, inventory);
   const limit = requireStorage ? limits.required : limits.storage;
 
   function addDevice({ path, reason, name }: Need & { is: 'device' }, resource: Resource): void {
-    const origin = originOf(path, resource);
+    const origin = classifyOrigin(path, resource);
     if (origin.is === 'cluster') return;
     if (origin.is === 'hidden') {
       leaveOut(path, 'it may lie on a device that the cluster sets up; add it if it does not');
       return;
     }
-    if (evidence.missingDevices.has(path)) {
+    if (inventory.missingDevices.has(path)) {
       leaveOut(path, 'the cluster runs without it on this node');
       return;
     }
 
     const rest =
       origin.is === 'doubtful'
-        ? { limit: briefLimit(evidence), reason: `${reason}, which the resource ${origin.suspect} may attach` }
+        ? { limit: briefLimit(inventory), reason: `${reason}, which the resource ${origin.suspect} may attach` }
         : { limit, reason };
     storage.proposals.push({ ...deviceProposal(path, rest), ...(name && { name }) });
   }
@@ -94,14 +94,14 @@ function storageOf(cib: Cib, evidence: NodeEvidence, requireStorage: boolean): S
   function addServer({ type, host, port, reason }: Need & { is: 'server' }): void {
     // A server on a node, or with a name that does not resolve, always gets a timeout. An agent that muster does not
     // know may run it, and an unlimited wait would then never end.
-    const isDoubtful = evidence.resolved.get(host)?.length === 0 || isClusterNode(host, evidence);
-    if (isRunByPacemaker(host, type, evidence)) leaveOut(host, servedByCluster);
+    const isDoubtful = inventory.resolved.get(host)?.length === 0 || isClusterNode(host, inventory);
+    if (isRunByPacemaker(host, type, inventory)) leaveOut(host, servedByCluster);
     else if (port)
       storage.proposals.push(serverProposal(host, port, { limit: isDoubtful ? limits.storage : limit, reason }));
   }
 
   for (const resource of cib.resources) {
-    for (const need of needsOf(resource, evidence)) {
+    for (const need of listStorageNeeds(resource, inventory)) {
       if (resource.isDisabled) leaveOut(resource.id, 'it is disabled');
       else if (need.is === 'device') addDevice(need, resource);
       else if (need.is === 'server') addServer(need);
@@ -111,7 +111,7 @@ function storageOf(cib: Cib, evidence: NodeEvidence, requireStorage: boolean): S
   return storage;
 }
 
-function needsOf({ id, agent, parameters }: Resource, evidence: NodeEvidence): Need[] {
+function listStorageNeeds({ id, agent, parameters }: Resource, inventory: NodeEvidence): Need[] {
   const value = (name: string) => parameters.get(name) ?? '';
   const device = (source: string, reason: string): Need[] => {
     const path = deviceOf(source);
@@ -136,7 +136,7 @@ function needsOf({ id, agent, parameters }: Resource, evidence: NodeEvidence): N
     case 'LVM-activate':
     case 'LVM': {
       const group = value('vgname') || value('volgrpname');
-      const disks = evidence.physicalVolumes.get(group) ?? [];
+      const disks = inventory.physicalVolumes.get(group) ?? [];
       if (disks.length === 0) return [{ is: 'unnamed', what: `the volume group ${group} (pvs lists them)` }];
       const reason = `a disk of the volume group ${group} (${id})`;
       return disks.map(path => ({ is: 'device', path, reason, name: nameFrom(`pv-${group}`, 'pv') }));
@@ -147,7 +147,7 @@ function needsOf({ id, agent, parameters }: Resource, evidence: NodeEvidence): N
       // The resource agent crypt accepts a bare UUID as its device, so add the prefix `UUID=` that `deviceOf` expects.
       return device(value('encrypted_dev').replace(/^(?=[\da-f-]{36}$)/i, 'UUID='), `what ${id} opens`);
     case 'drbd':
-      return drbdNeeds(id, value('drbd_resource'), evidence);
+      return drbdNeeds(id, value('drbd_resource'), inventory);
     default:
       return [];
   }
@@ -171,7 +171,7 @@ function drbdNeeds(id: string, resource: string, { drbd, hostname }: NodeEvidenc
  */
 type Disks = 'none' | 'named' | 'unnamed';
 
-function disksOf({ resources }: Cib, proposals: readonly Proposal[], unnamed: readonly string[]): Disks {
+function classifyDisks({ resources }: Cib, proposals: readonly Proposal[], unnamed: readonly string[]): Disks {
   const onDisks = /:(Filesystem|LVM(-activate)?|iSCSILogicalUnit|ZFS)$/;
   if (!resources.some(({ agent, isDisabled }) => onDisks.test(agent) && !isDisabled)) return 'none';
   if (unnamed.length > 0) return 'unnamed';
@@ -182,15 +182,15 @@ function disksOf({ resources }: Cib, proposals: readonly Proposal[], unnamed: re
 }
 
 /** Proposes the iSCSI login and multipath, through which this node reaches shared disks. */
-function sanProposals(evidence: NodeEvidence, disks: Disks): Proposal[] {
-  if (disks === 'none' && sbdDisks(evidence).length === 0) return [];
-  const logins = loginProposals(evidence, disks === 'unnamed');
+function sanProposals(inventory: NodeEvidence, disks: Disks): Proposal[] {
+  if (disks === 'none' && sbdDisks(inventory).length === 0) return [];
+  const logins = loginProposals(inventory, disks === 'unnamed');
 
   const unit = 'multipathd.service';
-  if (!isEnabled(evidence, unit) || !evidence.usesMultipath) return logins;
+  if (!isEnabled(inventory, unit) || !inventory.usesMultipath) return logins;
   // The wait for multipathd has a timeout, because RHEL skips that unit without multipath.conf. It is short if the
   // disks have their own prerequisites, whose waits give multipathd enough time.
-  const limit = disks === 'unnamed' ? limits.otherStorage : briefLimit(evidence);
+  const limit = disks === 'unnamed' ? limits.otherStorage : briefLimit(inventory);
   return [...logins, { name: 'multipathd', fields: { unit }, limit, reason: 'enabled on this node' }];
 }
 
@@ -198,11 +198,11 @@ function sanProposals(evidence: NodeEvidence, disks: Disks): Proposal[] {
  * Proposes the prerequisite `iscsi: any`, which a login to one iSCSI target meets. It demands no particular target,
  * because muster does not know which target holds which disk.
  */
-function loginProposals(evidence: NodeEvidence, hasUnnamedDisks: boolean): Proposal[] {
-  const targets = evidence.iscsiTargets.filter(
-    ({ hosts }) => !hosts.every(host => isRunByPacemaker(host, 'iscsi', evidence)),
+function loginProposals(inventory: NodeEvidence, hasUnnamedDisks: boolean): Proposal[] {
+  const targets = inventory.iscsiTargets.filter(
+    ({ hosts }) => !hosts.every(host => isRunByPacemaker(host, 'iscsi', inventory)),
   );
-  if (targets.length === 0 || !loginStarters.some(unit => isEnabled(evidence, unit))) return [];
+  if (targets.length === 0 || !loginStarters.some(unit => isEnabled(inventory, unit))) return [];
   const reason = 'a login that muster repeats while it waits, with a scan for LUNs';
   // If some disks have no prerequisite of their own, the iSCSI login gets the long storage timeout. Nothing else would
   // wait for a slow disk array.

@@ -24,9 +24,9 @@ const neverProposed = [...clusterSoftware, 'dbus.service', 'dbus.socket', 'dbus-
  * Proposes a prerequisite for each unit that the administrator's drop-ins make the cluster daemons wait for, and points
  * out ExecStartPre= sleeps. It skips the `onDemand` units, such as libvirtd, which may be inactive on a healthy node.
  */
-export function dropInPart(evidence: NodeEvidence, onDemand: readonly string[]): Part {
-  const mounts = readFstab(evidence.fstab);
-  const settings = evidence.dropIns.flatMap(({ unit, path, text }) => {
+export function dropInPart(inventory: NodeEvidence, onDemand: readonly string[]): Part {
+  const mounts = readFstab(inventory.fstab);
+  const settings = inventory.dropIns.flatMap(({ unit, path, text }) => {
     const isOwn = isWrittenByMuster(text) || path === generatedDropIn(unit);
     const lines = isOwn ? [] : text.replaceAll('\\\n', ' ').split('\n');
     const found = lines.map(line => /^\s*([A-Za-z]+)\s*=\s*(.*?)\s*$/.exec(line)).filter(match => match !== null);
@@ -35,25 +35,27 @@ export function dropInPart(evidence: NodeEvidence, onDemand: readonly string[]):
   const before = settings.filter(({ key, value }) => key === 'ExecStartPre' && value !== '');
 
   const named = settings
-    .flatMap(({ path, key, value }) => unitsOf(key, value.split(/\s+/), mounts).map(unit => ({ unit, path, key })))
-    .filter(({ unit }) => !onDemand.includes(unit) && isPrerequisite(unit, evidence, mounts));
+    .flatMap(({ path, key, value }) =>
+      listNamedUnits(key, value.split(/\s+/), mounts).map(unit => ({ unit, path, key })),
+    )
+    .filter(({ unit }) => !onDemand.includes(unit) && isPrerequisite(unit, inventory, mounts));
   const pulledIn = new Set(named.filter(({ key }) => starting.has(key)).map(({ unit }) => unit));
   // Do not wait for a disabled unit that the drop-ins name only in After=. After= starts nothing, so that unit would
   // never become active.
-  const idle = named.filter(({ unit }) => isIdle(evidence, unit) && !pulledIn.has(unit));
+  const idle = named.filter(({ unit }) => isIdle(inventory, unit) && !pulledIn.has(unit));
   const wanted = named.filter(dependency => !idle.includes(dependency));
-  const proposals = wanted.map(({ unit, path }) => proposalFor(unit, `named in ${path}`, evidence, mounts));
+  const proposals = wanted.map(({ unit, path }) => proposalFor(unit, `named in ${path}`, inventory, mounts));
 
   const remarks = before.map(({ path, unit, value }) =>
-    isSleep(words(value))
+    isSleep(splitCommand(value))
       ? `${path} lets ${unit} sleep (${value}). What did it wait for? Name that here, then remove the line there.`
-      : `${path} runs ${words(value)[0] ?? value} before ${unit}. If that waits for something, name it here, then remove the line there.`,
+      : `${path} runs ${splitCommand(value)[0] ?? value} before ${unit}. If that waits for something, name it here, then remove the line there.`,
   );
   for (const { path, unit } of idle)
     remarks.push(`${path} names ${unit}, which is not enabled. If something starts it at boot, name it here.`);
 
   const taken = [...new Set(settings.map(({ path }) => path))].map(path => {
-    const sleeps = before.filter(setting => setting.path === path && isSleep(words(setting.value)));
+    const sleeps = before.filter(setting => setting.path === path && isSleep(splitCommand(setting.value)));
     const found = wanted.filter(dependency => dependency.path === path).map(({ unit }) => unit);
     const waits = [...new Set(found), ...sleeps.map(({ value }) => `a sleep (${value})`)];
     return `${path}: ${waits.join(', ') || 'nothing to wait for'}`;
@@ -61,7 +63,7 @@ export function dropInPart(evidence: NodeEvidence, onDemand: readonly string[]):
   return { heading: 'What your drop-ins have waited for until now.', proposals, remarks, taken };
 }
 
-function proposalFor(unit: string, reason: string, evidence: NodeEvidence, mounts: readonly Mount[]): Proposal {
+function proposalFor(unit: string, reason: string, inventory: NodeEvidence, mounts: readonly Mount[]): Proposal {
   if (unitType(unit) === 'device') return deviceProposal(pathOfUnit(unit), { limit: limits.otherStorage, reason });
   const mount = mounts.find(entry => entry.unit === unit)?.path;
   if (mount !== undefined)
@@ -69,15 +71,15 @@ function proposalFor(unit: string, reason: string, evidence: NodeEvidence, mount
 
   // A disabled unit gets `start: true`. The cluster daemon's drop-in would pull it in only when the daemon starts,
   // which is after muster's wait.
-  const fields = isIdle(evidence, unit) ? { unit, start: true } : { unit };
+  const fields = isIdle(inventory, unit) ? { unit, start: true } : { unit };
   // A short timeout is enough. If the unit takes longer, the administrator's drop-in still makes the cluster daemon
   // wait for it.
-  const limit = briefLimit(evidence);
+  const limit = briefLimit(inventory);
   return { name: nameFrom(unit.replace(/\.service$/, ''), 'unit'), fields, limit, reason };
 }
 
 /** Returns the units that a setting of a drop-in names. */
-function unitsOf(key: string, values: readonly string[], mounts: readonly Mount[]): string[] {
+function listNamedUnits(key: string, values: readonly string[], mounts: readonly Mount[]): string[] {
   if (!ordering.has(key)) return [];
   if (!key.endsWith('MountsFor')) return values.map(name => completeUnitName(name));
   const under = values.flatMap(value => simplifyPath(value) ?? []);
@@ -85,22 +87,22 @@ function unitsOf(key: string, values: readonly string[], mounts: readonly Mount[
   return found.flatMap(({ unit }) => unit ?? []);
 }
 
-function isPrerequisite(name: string, evidence: NodeEvidence, mounts: readonly Mount[]): boolean {
+function isPrerequisite(name: string, inventory: NodeEvidence, mounts: readonly Mount[]): boolean {
   if (!isUnitName(name) || isOfMuster(name) || neverProposed.includes(name)) return false;
   const mount = mounts.find(({ unit }) => unit === name);
-  if (mount) return whyLeftOut(mount, evidence) === undefined;
+  if (mount) return whyLeftOut(mount, inventory) === undefined;
   if (unitType(name) === 'device') {
     const path = pathOfUnit(name);
-    return path.startsWith('/dev/') && !evidence.provided.some(provision => isBelow(path, provision));
+    return path.startsWith('/dev/') && !inventory.provided.some(provision => isBelow(path, provision));
   }
 
-  const isThere = exists(evidence, name.replace(/@.*\./, '@.'));
-  const isResource = evidence.provided.some(({ units }) => units.includes(name));
+  const isThere = exists(inventory, name.replace(/@.*\./, '@.'));
+  const isResource = inventory.provided.some(({ units }) => units.includes(name));
   return ['service', 'socket', 'path'].includes(unitType(name) ?? '') && isThere && !isResource;
 }
 
 /** Splits a command into words, and removes the prefixes of systemd.service(5) from the name of the program. */
-function words(command: string): string[] {
+function splitCommand(command: string): string[] {
   const [program = '', ...rest] = splitQuotedWords(command, 'whole-word').map(stripOuterQuotes);
   return [program.replace(/^[-+!:@|]+/, ''), ...rest];
 }
@@ -116,21 +118,21 @@ const libvirt = ['libvirtd.service', ...drivers.map(driver => `virt${driver}d.se
  * Finds the daemons that resource agents use, such as docker and libvirt, so that they stop after pacemaker. Without
  * its daemon a resource cannot stop, and the node is then fenced.
  */
-export function daemonPart(evidence: NodeEvidence): Part {
-  const resources = evidence.unitFiles ? (evidence.cib?.resources ?? []) : [];
+export function daemonPart(inventory: NodeEvidence): Part {
+  const resources = inventory.unitFiles ? (inventory.cib?.resources ?? []) : [];
   // The resource agent SAPStartSrv stops its SAP unit itself. If that unit were ordered to stop after pacemaker, the
   // two would wait for each other.
-  const ofStartSrv = resources.filter(({ agent }) => agent.endsWith(':SAPStartSrv')).flatMap(sapUnitsOf);
+  const ofStartSrv = resources.filter(({ agent }) => agent.endsWith(':SAPStartSrv')).flatMap(listSapUnits);
   const isResource = (unit: string) =>
-    evidence.provided.some(({ units }) => units.includes(unit)) ||
+    inventory.provided.some(({ units }) => units.includes(unit)) ||
     (unit.startsWith('SAP') && ofStartSrv.includes(unit));
   const isStarted = (unit: string) =>
-    isEnabled(evidence, unit) || isEnabled(evidence, unit.replace(/\.service$/, '.socket'));
+    isEnabled(inventory, unit) || isEnabled(inventory, unit.replace(/\.service$/, '.socket'));
 
-  const used = resources.flatMap(resource => [...daemonsOf(resource).filter(isStarted), ...sapUnitsOf(resource)]);
-  const units = [...new Set(used)].filter(unit => exists(evidence, unit) && !isResource(unit));
-  const awaited = evidence.needs.map(({ unit }) => unit.id);
-  const unstarted = resources.map(daemonsOf).filter(any => !any.some(unit => isStarted(unit) || isResource(unit)));
+  const used = resources.flatMap(resource => [...listDaemons(resource).filter(isStarted), ...listSapUnits(resource)]);
+  const units = [...new Set(used)].filter(unit => exists(inventory, unit) && !isResource(unit));
+  const awaited = inventory.needs.map(({ unit }) => unit.id);
+  const unstarted = resources.map(listDaemons).filter(any => !any.some(unit => isStarted(unit) || isResource(unit)));
 
   return {
     heading: "The daemons that the cluster's resources use.",
@@ -143,13 +145,13 @@ export function daemonPart(evidence: NodeEvidence): Part {
   };
 }
 
-function daemonsOf(resource: Resource): readonly string[] {
+function listDaemons(resource: Resource): readonly string[] {
   if (usesDocker(resource)) return [docker];
   return /^ocf:.*:VirtualDomain$/.test(resource.agent) ? libvirt : [];
 }
 
 /** Returns the units of a SAP resource. They count even if they are not enabled, because the agents start them. */
-function sapUnitsOf({ agent, parameters }: Resource): readonly string[] {
+function listSapUnits({ agent, parameters }: Resource): readonly string[] {
   if (!/^ocf:.*:SAP(Instance|StartSrv|Database|Hana\w*)$/.test(agent)) return [];
   const value = (name: string): string => parameters.get(name) ?? '';
   // The InstanceName NW1_ASCS00_host means instance 00 of the SAP system NW1, whose unit is SAPNW1_00.service.
@@ -162,14 +164,14 @@ function sapUnitsOf({ agent, parameters }: Resource): readonly string[] {
 /**
  * Proposes a brief wait for the clock. Certificates and logs need the right time, but a running cluster matters more.
  */
-export function timePart(evidence: NodeEvidence): Part {
+export function timePart(inventory: NodeEvidence): Part {
   const heading = 'The clock.';
-  const unit = timeDaemons.find(name => isEnabled(evidence, name));
-  const none = evidence.unitFiles ? 'none is enabled, so nothing waits for the clock' : 'systemd did not say';
+  const unit = timeDaemons.find(name => isEnabled(inventory, name));
+  const none = inventory.unitFiles ? 'none is enabled, so nothing waits for the clock' : 'systemd did not say';
   if (unit === undefined) return { heading, proposals: [], taken: [`time daemon: ${none}`] };
 
   const reason = 'enabled on this node; a cluster with a wrong clock is better than none';
-  const limit = briefLimit(evidence);
+  const limit = briefLimit(inventory);
   const daemon = { name: 'time-daemon', fields: { unit }, limit, reason };
   const clock = { name: 'clock', fields: { clock: 'synchronised' }, limit, reason: 'it must agree with its servers' };
   return { heading, proposals: [daemon, clock], taken: [`time daemon: ${unit}`] };

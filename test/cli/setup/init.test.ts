@@ -33,7 +33,7 @@ describe('muster init', () => {
     const { testNode, tree } = fresh();
     await testNode.run('init');
     const beside = fresh({ system: { userId: 1000 } });
-    const { code, out } = await beside.one.run('init', '--stdout');
+    const { code, out } = await beside.testNode.run('init', '--stdout');
     expect([code, out]).toEqual([0, tree.text(configFile)]);
     expect([...beside.tree.content.keys()]).toEqual([]);
   });
@@ -51,20 +51,20 @@ describe('muster init', () => {
 
   test('replaces the starter file of a package or of muster install, as long as nobody has touched it', async () => {
     const untouched = fresh({ file: example });
-    const { code, err } = await untouched.one.run('init');
+    const { code, err } = await untouched.testNode.run('init');
     expect([code, err]).toEqual([0, expect.stringContaining('wrote /etc/muster/muster.yaml')]);
     expect(untouched.tree.text(configFile)).toContain('from the configuration of n1');
     const touched = fresh({ file: `${example}# mine\n` });
-    expect((await touched.one.run('init')).err).toContain('file-exists');
+    expect((await touched.testNode.run('init')).err).toContain('file-exists');
   });
 
   test.each([byHand, packaged])('replaces the starter file that 0.2.0 has written with $command', async layout => {
     const earlier = readFileSync(new URL('../../interface/stored/0.2.0/starter.yaml', import.meta.url), 'utf8');
-    expect((await fresh({ file: starterFile(earlier, layout) }).one.run('init')).code).toBe(0);
+    expect((await fresh({ file: starterFile(earlier, layout) }).testNode.run('init')).code).toBe(0);
   });
 
   test('--require-storage says so if it found nothing to require', async () => {
-    const { code, err } = await fresh().one.run('init', '--require-storage');
+    const { code, err } = await fresh().testNode.run('init', '--require-storage');
     expect([code, err]).toEqual([0, expect.stringMatching(/--require-storage had no effect.*\n$/)]);
   });
 

@@ -8,7 +8,7 @@ const skipFile = `/run/muster/${skipFileName}`;
 /** A node whose run has waited for 3 s. */
 async function waitingNode(
   options: NodeOptions = {},
-): Promise<{ one: CliNode; run: Awaited<ReturnType<CliNode['begin']>> }> {
+): Promise<{ testNode: CliNode; run: Awaited<ReturnType<CliNode['begin']>> }> {
   const testNode = node({ file: waiting, ...options });
   const run = await testNode.begin('up');
   await testNode.world.host.clock.advance(3000);

@@ -14,11 +14,11 @@ src/setup/steps.ts:
   test: test/setup/install/install.test.ts
   file-of-others-lost:
     means: a file that an administrator had is overwritten, and cannot be put back
-    code: if (toSetAside) await files.copy(path, toSetAside.backup, toSetAside.mode);
+    code: if (toBackUp) await files.copy(path, toBackUp.backup, toBackUp.mode);
     becomes: ''
   changed-file-removed:
     means: muster uninstall removes what an administrator has changed
-    code: 'if (there && isEdited(known, there)) return { path, intent: known, kept: true };'
+    code: 'if (onDisk && isEdited(recorded, onDisk)) return { path, intent: recorded, kept: true };'
     becomes: ''
     test: test/setup/uninstall.test.ts
 
@@ -46,12 +46,12 @@ src/setup/drop-ins.ts:
   test: test/setup/install/install.test.ts
   drop-in-not-written:
     means: the gate does not stand before the other services of the file, which start before their prerequisites hold
-    code: inSection('Unit', 'Before', gated)
-    becomes: inSection('Unit', 'Before', [])
+    code: renderSection('Unit', 'Before', gated)
+    becomes: renderSection('Unit', 'Before', [])
   stop-order-turned-round:
     means: at power-off the storage goes away below the resources that use it, and the node is fenced
-    code: inSection('Unit', 'After', stopLater)
-    becomes: inSection('Unit', 'Before', stopLater)
+    code: renderSection('Unit', 'After', stopLater)
+    becomes: renderSection('Unit', 'Before', stopLater)
 
 src/setup/uninstall.ts:
   test: test/setup/uninstall.test.ts
