@@ -30,7 +30,10 @@ type InstallAction = (installing: InstallContext, ports: Ports) => Promise<Insta
  * of these commands from running at once.
  */
 export async function changeInstallation(
-  context: Call<{ dryRun?: true }>,
+  context: Pick<
+    Call<{ dryRun?: true }>,
+    'options' | 'system' | 'console' | 'usesBootFile' | 'errStyle' | 'print' | 'say' | 'withPorts'
+  >,
   verb: 'install' | 'uninstall',
   work: InstallAction,
 ): Promise<number> {
@@ -67,7 +70,10 @@ export async function changeInstallation(
   }
 }
 
-export function printFindings(context: Call, findings: readonly Finding[] = []): void {
+export function printFindings(
+  context: Pick<Call, 'options' | 'console' | 'errStyle'>,
+  findings: readonly Finding[] = [],
+): void {
   const shown = findings.filter(({ severity }) => !context.options.quiet || severity !== 'note');
   if (shown.length === 0) return;
   const page = new Page(context.errStyle);
@@ -75,7 +81,10 @@ export function printFindings(context: Call, findings: readonly Finding[] = []):
   context.console.err(`\n${String(page)}`);
 }
 
-function printNextBoot(context: Call, { nextBoot, isDisabled }: InstallOutcome): void {
+function printNextBoot(
+  context: Pick<Call, 'options' | 'console' | 'errStyle' | 'say'>,
+  { nextBoot, isDisabled }: InstallOutcome,
+): void {
   if (!nextBoot || (context.options.quiet && !isAlarming(nextBoot))) return;
   if (!isDisabled && ['starts', 'unknown'].includes(nextBoot.outcome))
     context.say('from the next boot on, muster starts the cluster; after that boot, see: muster report');

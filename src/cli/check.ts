@@ -36,7 +36,7 @@ export function runCheckCommand(context: Call, typedNames: readonly string[]): P
  * True if only a person's terminal gets the output. Error messages may then quote lines of a muster.yaml that other
  * users cannot read. A pipe, a file or the console at boot may have other readers.
  */
-function isOnTerminal({ console, atBoot }: Call): boolean {
+function isOnTerminal({ console, atBoot }: Pick<Call, 'console' | 'atBoot'>): boolean {
   return console.outIsTerminal && console.errIsTerminal && !atBoot;
 }
 

@@ -34,7 +34,10 @@ export async function runCompletionCommand(
  * Returns the names to offer on Tab, such as those of the prerequisites. If muster.yaml is missing, invalid or too
  * slow, there are none, because completion cannot report errors.
  */
-async function listNames(kind: string, context: Call): Promise<readonly string[]> {
+async function listNames(
+  kind: string,
+  context: Pick<Call, 'system' | 'host' | 'givenFile' | 'history' | 'within'>,
+): Promise<readonly string[]> {
   if (kind === 'codes') {
     // Import the large lists of message codes only when codes are completed, because completion must be quick.
     const { codeGroups } = await import('./explain.ts');

@@ -54,7 +54,9 @@ export function runInstallCommand(context: Call<VerbOptions<'install'>>): Promis
  * Adapts an existing installation to this version of muster. It uses neither systemd nor /proc, because a package may
  * be upgraded in a chroot.
  */
-async function migrateOffline(context: Call): Promise<number> {
+async function migrateOffline(
+  context: Pick<Call, 'system' | 'host' | 'console' | 'givenFile' | 'complain'>,
+): Promise<number> {
   const lock = await takeInstallLock(context.system);
 
   try {
@@ -74,7 +76,7 @@ async function migrateOffline(context: Call): Promise<number> {
 /**
  * Reads muster.yaml, or the built-in default if there is none. Refuses an invalid file, because no boot could use it.
  */
-async function loadConfigOrExample(context: Call): Promise<Config> {
+async function loadConfigOrExample(context: Pick<Call, 'system' | 'host' | 'givenFile' | 'complain'>): Promise<Config> {
   if ((await context.host.files.type(configPath)) !== undefined) return loadOrExplain(context);
   const { config } = readConfig(
     [{ file: configPath, text: example }],
@@ -86,7 +88,7 @@ async function loadConfigOrExample(context: Call): Promise<Config> {
 }
 
 /** Saves a copy of a valid muster.yaml. A later boot uses the copy if an edit has made muster.yaml invalid. */
-async function saveValidFile(context: Call): Promise<void> {
+async function saveValidFile(context: Pick<Call, 'system' | 'host' | 'givenFile'>): Promise<void> {
   const { config, sources } = await load(context);
   if (config) await keepValid(sources, context.host.files).catch(logError);
 }

@@ -8,6 +8,8 @@ import type { Report } from '../report/report.ts';
 import { fitted } from './stderr.ts';
 import type { Call } from './call.ts';
 
+type ProgressContext = Pick<Call, 'options' | 'host' | 'console' | 'canRedraw' | 'style' | 'styleOn'>;
+
 export interface ProgressOutput {
   readonly sink: EventSink;
   /** Prints other text on stderr without garbling the progress display, which muster redraws in place on a terminal. */
@@ -19,7 +21,7 @@ export interface ProgressOutput {
  * Shows the progress of a run on stderr. A terminal gets a display that is redrawn in place; the journal, a pipe or a
  * file gets lines. `previousReport` is the report of the previous run, whose facts the journal has already.
  */
-export function startProgress(context: Call, previousReport?: Report): ProgressOutput {
+export function startProgress(context: ProgressContext, previousReport?: Report): ProgressOutput {
   const progress = startDisplay(context, previousReport);
   const { errIsJournal } = context.console;
   const { format, verbose } = context.options;
@@ -35,7 +37,7 @@ function withoutRepeatedHold(sink: EventSink): EventSink {
   };
 }
 
-function startDisplay(context: Call, previousReport: Report | undefined): ProgressOutput {
+function startDisplay(context: ProgressContext, previousReport: Report | undefined): ProgressOutput {
   const { console, options } = context;
   const { err, errIsJournal, errIsTerminal } = console;
 

@@ -11,11 +11,13 @@ import { inPastTense } from './change-log.ts';
 import type { Call } from './call.ts';
 import { installContext } from './change-installation.ts';
 
+type RefreshContext = Pick<Call, 'system' | 'host' | 'usesBootFile' | 'givenFile' | 'notice' | 'say' | 'within'>;
+
 /**
  * Regenerates muster's systemd drop-ins from muster.yaml, or from its last valid copy if it is invalid. Throws
  * InstallError.
  */
-export async function refreshInstalledDropIns(context: Call, ports: Ports): Promise<void> {
+export async function refreshInstalledDropIns(context: RefreshContext, ports: Ports): Promise<void> {
   if (!context.usesBootFile || !(await hasDropIns(ports.files))) return;
   const config = (await load(context)).config ?? (await readLastValid(ports.files));
   if (config) await refreshDropIns(config, installContext(context.system, ports, inPastTense(context.say)));
@@ -25,7 +27,7 @@ export async function refreshInstalledDropIns(context: Call, ports: Ports): Prom
  * Regenerates muster's systemd drop-ins, because muster.yaml may have changed while the run waited. A failure only
  * prints a notice.
  */
-export async function refreshAfterRun(context: Call, ports: Ports): Promise<void> {
+export async function refreshAfterRun(context: RefreshContext, ports: Ports): Promise<void> {
   const refreshing = refreshInstalledDropIns(context, ports).then(() => undefined, messageOf);
   const failure = await context.within(diskLimit, refreshing);
   if (failure === undefined) return;

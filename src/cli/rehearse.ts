@@ -64,7 +64,11 @@ function refuseBesideExplore(options: RehearseOptions): void {
   if (format === 'svg' || format === 'html') throw wrongValue('--format', 'text or json with --explore', format);
 }
 
-async function loadScenario(context: Call, path: string, config: Config): Promise<Scenario> {
+async function loadScenario(
+  context: Pick<Call, 'system' | 'host' | 'complain'>,
+  path: string,
+  config: Config,
+): Promise<Scenario> {
   const file = context.system.absolute(path);
   const text = await context.host.files.read(file).catch((error: unknown) => {
     throw new UserError('scenario-unreadable', { file, reason: messageOf(error) });

@@ -115,7 +115,7 @@ function isForPeople(options: VerbOptions<'report'>): boolean {
  * Prints a note above the report, to warn that it shows an earlier boot or run than the reader expects. For formats
  * other than text, the note goes to stderr.
  */
-function printNoteAbove(context: Call, ...message: Message): void {
+function printNoteAbove(context: Pick<Call, 'options' | 'console' | 'notice' | 'style'>, ...message: Message): void {
   const { format, quiet } = context.options;
   if (format !== 'text') context.notice(...message);
   else if (!quiet)
@@ -135,7 +135,10 @@ function showReport(context: ReportContext, report: Report, isOfThisBoot = true)
  * Returns the reports of all finished runs, including the latest even if saving it failed. Prints a notice if a newer
  * run has not finished.
  */
-async function readSavedRuns(context: Call, live: LiveRun | undefined): Promise<Boots> {
+async function readSavedRuns(
+  context: Pick<Call, 'system' | 'host' | 'history' | 'notice'>,
+  live: LiveRun | undefined,
+): Promise<Boots> {
   const { history, system } = context;
   const isFile = (await context.host.files.type(history.folder).catch(logError)) === 'file';
   const unreadable = isFile

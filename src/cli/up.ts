@@ -3,10 +3,10 @@ import type { Config } from '../config/config.ts';
 import { refuseWithAbandonedLockspace } from '../control/abandoned-lockspace.ts';
 import { printRunReport, recordRun } from '../control/after-run.ts';
 import { announceRefusal, endIfDisabled } from '../control/boot-run.ts';
-import { loadToRun, type FileToRun } from '../control/load.ts';
-import { recover, type Recovered } from '../control/recover.ts';
+import { loadToRun, type FileToRun, type LoadForRunContext } from '../control/load.ts';
+import { recover, type RecoverContext, type Recovered } from '../control/recover.ts';
 import { skipPath } from '../control/skip.ts';
-import { takeLockToStart } from '../control/take-lock.ts';
+import { takeLockToStart, type LockContext } from '../control/take-lock.ts';
 import { exitCodeOf } from '../engine/ending.ts';
 import { logError } from '../lib/debug-log.ts';
 import { UserError } from '../messages/catalogue.ts';
@@ -31,7 +31,8 @@ export async function runUpCommand(context: UpContext): Promise<number> {
 
 /** The whole run: load the file, then wait, start and verify, then report. */
 function bringNodeUp(context: UpContext): Promise<number> {
-  const { dryRun, without = [] } = context.options;
+  const { options } = context;
+  const { dryRun, without = [] } = options;
   // The file loads while muster connects to systemd.
   const loading = loadFile(context, without);
 
@@ -45,7 +46,7 @@ function bringNodeUp(context: UpContext): Promise<number> {
     // Somebody may have corrected the file while another run held the lock.
     if (lock?.waited) file = await loadFile(context, without);
 
-    const recovery = context.options.recover ? await recoverFirst(context, file.config) : {};
+    const recovery = options.recover ? await recoverFirst(context, options, file.config) : {};
     if (recovery.exitCode !== undefined) return recovery.exitCode;
 
     const finished = await waitStartAndVerify(context, file, ports, recovery.finding);
@@ -62,22 +63,25 @@ function expectValidUsage(options: VerbOptions<'up'>, isPrivileged: boolean): vo
 }
 
 /** Also throws if `--without` names a prerequisite that the file does not have. */
-async function loadFile(context: Call, without: readonly string[]): Promise<FileToRun> {
+async function loadFile(context: LoadForRunContext, without: readonly string[]): Promise<FileToRun> {
   const file = await loadToRun(context);
   resolveNames(without, file.config.prerequisites);
   return file;
 }
 
 /** Takes the lock, and removes the skip requests of earlier runs. */
-async function lockForRun(context: Call, ports: Ports): Promise<Disposable & { readonly waited: boolean }> {
+async function lockForRun(
+  context: LockContext & Pick<Call, 'atBoot'>,
+  ports: Ports,
+): Promise<Disposable & { readonly waited: boolean }> {
   const lock = await takeLockToStart(context, ports);
   // A failure does no harm, because a run ignores requests for another run.
   await ports.files.remove(skipPath(context.runtime)).catch(logError);
   return { waited: lock.waited === true, [Symbol.dispose]: () => lock.release() };
 }
 
-function recoverFirst(context: UpContext, config: Config): Promise<Recovered> {
-  const { user, dryRun = false, yes = false, without = [] } = context.options;
+function recoverFirst(context: RecoverContext, options: VerbOptions<'up'>, config: Config): Promise<Recovered> {
+  const { user, dryRun = false, yes = false, without = [] } = options;
   if (context.atBoot) throw new UserError('by-hand-only');
   if (user) throw misplaced('--user', '--recover is about the daemons of the system');
   if (!dryRun && !yes && !context.console.confirm) throw new UserError('no-terminal');

@@ -62,7 +62,9 @@ export async function watchStatus(context: Call, signal: AbortSignal): Promise<n
  * Returns the function that prints each refreshed status, together with any warnings that came up while muster gathered
  * it.
  */
-async function createStatusPrinter(context: Call): Promise<(view: StatusView, notices: string) => void> {
+async function createStatusPrinter(
+  context: Pick<Call, 'options' | 'console' | 'canRedraw' | 'style'>,
+): Promise<(view: StatusView, notices: string) => void> {
   const { console, options, style } = context;
   if (options.format === 'text' && context.canRedraw(console.outIsTerminal)) {
     const screen = await openScreen(console.out);

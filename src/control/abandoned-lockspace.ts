@@ -7,7 +7,7 @@ import type { Call } from '../cli/call.ts';
  * agent would reset such a node. At boot muster starts anyway, because the reset brings the node back, whereas a
  * refusal would leave it down.
  */
-export async function refuseWithAbandonedLockspace(context: Call): Promise<void> {
+export async function refuseWithAbandonedLockspace(context: Pick<Call, 'host' | 'bus' | 'atBoot'>): Promise<void> {
   if (context.atBoot || context.bus === 'user') return;
   const found = await abandonedLockspace(context.host.files);
   if (found) throw new UserError('needs-reboot', { message: found.message, remedy: found.remedy });

@@ -26,12 +26,27 @@ import { wholeBoot } from '../report/whole-boot.ts';
 import { refreshAfterRun } from '../cli/refresh.ts';
 import type { FinishedRun } from '../cli/wait-start-verify.ts';
 
+type RecordRunContext = Pick<
+  Call<{ dryRun?: true }>,
+  | 'options'
+  | 'system'
+  | 'host'
+  | 'bus'
+  | 'atBoot'
+  | 'usesBootFile'
+  | 'givenFile'
+  | 'history'
+  | 'notice'
+  | 'say'
+  | 'within'
+>;
+
 /** The outcomes of `muster up` after which an administrator has to act. */
 const needsAdministrator: ReadonlySet<Outcome> = new Set<Outcome>(['failed', 'held', 'broken']);
 
 /** Makes the report of a run, and leaves on the node what administrators and later runs need to know of it. */
 export async function recordRun(
-  context: Call<{ dryRun?: true }>,
+  context: RecordRunContext,
   { result, outputs, reloader }: FinishedRun,
   file: FileToRun,
   ports: Ports,
@@ -54,7 +69,7 @@ export async function recordRun(
 }
 
 /** The journal gets no text report, because the run has already logged the same facts line by line. */
-export function printRunReport(context: Call, report: Report, result: RunResult): void {
+export function printRunReport(context: Pick<Call, 'console' | 'print'>, report: Report, result: RunResult): void {
   const shown = endsWell(result) && continuesBoot(report) ? wholeBoot(report) : report;
   if (context.console.errIsJournal) context.print(report, { json: renderJson });
   else context.print(report, { json: renderJson, text: (_, style) => renderText(shown, style) });
@@ -64,7 +79,10 @@ export function printRunReport(context: Call, report: Report, result: RunResult)
  * Writes a bad outcome of a boot on the console, because an administrator there cannot see the journal. A quoted log
  * line stays in the text, because users of this node cannot read the console as they can a report.
  */
-async function alertConsole({ atBoot, system }: Call, { outcome, reason, advice }: RunResult): Promise<void> {
+async function alertConsole(
+  { atBoot, system }: Pick<Call, 'system' | 'atBoot'>,
+  { outcome, reason, advice }: RunResult,
+): Promise<void> {
   if (!atBoot || !needsAdministrator.has(outcome)) return;
   for (const line of [`muster: ${outcome}: ${reason}`, ...logSteps(advice)]) await system.tellConsole(line);
 }
@@ -73,7 +91,11 @@ async function alertConsole({ atBoot, system }: Call, { outcome, reason, advice 
  * Saves the run's report, and a copy of muster.yaml that later boots use if the original is invalid. A failure to save
  * that copy is not printed, so that a full disk gives only one message.
  */
-async function saveReportAndFile(context: Call, report: Report, toKeep: FileToRun['toKeep']): Promise<void> {
+async function saveReportAndFile(
+  context: Pick<Call, 'system' | 'host' | 'history' | 'notice' | 'within'>,
+  report: Report,
+  toKeep: FileToRun['toKeep'],
+): Promise<void> {
   const adding = context.within(diskLimit, addRun(context.history, report));
   const savesFile = toKeep !== undefined && context.system.userId === 0;
   const savingFile = savesFile

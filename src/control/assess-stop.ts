@@ -14,7 +14,7 @@ import { objectionsToStop, type Objection } from '../services/stop-objections.ts
 import { askNextBoot } from '../status/next-boot.ts';
 import { load } from '../status/node-files.ts';
 import { isUp } from '../systemd/systemd.ts';
-import type { Call } from '../cli/call.ts';
+import type { Observer } from '../status/observer.ts';
 
 export interface StopTerms {
   /** True if a lost resource, a node that would not come back, and a check without an answer forbid the stop. */
@@ -38,7 +38,7 @@ const idleTimeoutMs: Milliseconds = 30_000;
 
 /** `running` are the units that would be stopped. */
 export async function assessStop(
-  context: Call,
+  context: Observer,
   { strict, mayStop, running }: StopTerms & { readonly running: readonly string[] },
   ports: Ports,
   signal: AbortSignal,
@@ -142,7 +142,7 @@ function objectToUnfinishedChecks(nextBoot: NextBoot | undefined): Objection[] {
 
 /** A plain stop may be urgent, so it takes the answers that monitoring has. */
 async function loadAndForecast(
-  context: Call,
+  context: Observer,
   strict: boolean,
   ports: Ports,
   signal: AbortSignal,

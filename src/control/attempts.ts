@@ -17,6 +17,8 @@ import { startedWithoutMuster } from '../report/wait-ending.ts';
 import type { Call } from '../cli/call.ts';
 import { readState } from '../status/live-run.ts';
 
+type PreviousRunContext = Pick<Call, 'system' | 'host' | 'atBoot' | 'runtime' | 'notice' | 'within'>;
+
 interface PreviousRunFacts {
   /** The identity of the new run, with what this boot has done before it. */
   readonly identity: Identity;
@@ -25,7 +27,11 @@ interface PreviousRunFacts {
   readonly restartedAfter: StateDocument['report'] | undefined;
 }
 
-export async function readPreviousRun(context: Call, ports: Ports, dryRun: boolean): Promise<PreviousRunFacts> {
+export async function readPreviousRun(
+  context: PreviousRunContext,
+  ports: Ports,
+  dryRun: boolean,
+): Promise<PreviousRunFacts> {
   const ignoreNotice = () => undefined;
   const state = dryRun ? undefined : await readState(context, ignoreNotice);
   const stateAtBoot = context.atBoot ? state : undefined;
@@ -44,7 +50,10 @@ export async function readPreviousRun(context: Call, ports: Ports, dryRun: boole
  * Returns the number of this invocation of muster.service and the time spent so far, or undefined for the first one.
  * Both come from the previous run's state file in /run, so a hanging disk cannot delay the start.
  */
-function countInvocation(state: StateDocument | undefined, context: Call): Attempt | undefined {
+function countInvocation(
+  state: StateDocument | undefined,
+  context: Pick<Call, 'system' | 'host'>,
+): Attempt | undefined {
   if (state?.report.trigger !== 'boot' || state.report.bootId !== context.system.identity().bootId) return undefined;
   const { outcome, exitCode, attempt, durationMs, prerequisites } = state.report;
   // The previous run counts only if it crashed or exited with `restartStatus`, because systemd restarts
@@ -65,7 +74,7 @@ const systemdTimeoutMs: Milliseconds = 1000;
 /** Returns what this boot has done before the run that begins now, or undefined if muster.service has not run in it. */
 async function summariseEarlierRuns(
   state: StateDocument | undefined,
-  context: Call,
+  context: Pick<Call, 'system' | 'host' | 'within'>,
   ports: Ports,
 ): Promise<BootSoFar | undefined> {
   if (state?.report.bootId !== context.system.identity().bootId) return undefined;
@@ -92,7 +101,10 @@ async function summariseEarlierRuns(
  * Returns the latest time at which the previous run may itself have stopped corosync, so that a later stop counts as
  * somebody else's. For a boot run that stopped nothing, that is the time at which it began.
  */
-export async function lastStopBy(state: StateDocument | undefined, context: Call): Promise<Milliseconds> {
+export async function lastStopBy(
+  state: StateDocument | undefined,
+  context: Pick<Call, 'system' | 'host'>,
+): Promise<Milliseconds> {
   if (state === undefined) return 0;
 
   const { report, writtenAtMs } = state;
@@ -103,7 +115,10 @@ export async function lastStopBy(state: StateDocument | undefined, context: Call
   return report.outcome === null ? context.host.clock.now() : writtenAtMs;
 }
 
-async function mayHaveStopped({ report, pid }: StateDocument, { host, system }: Call): Promise<boolean> {
+async function mayHaveStopped(
+  { report, pid }: StateDocument,
+  { host, system }: Pick<Call, 'system' | 'host'>,
+): Promise<boolean> {
   const daemons = report.services.filter(({ unit }) => clusterDaemons.includes(unit));
   if (daemons.every(({ attempts }) => attempts.length === 0)) return false;
   // systemd may stop a daemon after a failure, and an earlier version of muster leaves no note.

@@ -27,7 +27,7 @@ interface HeartbeatHandle extends Disposable {
  * At boot, sends heartbeats until the returned object is disposed of. They keep muster-fallback.service from starting
  * the cluster itself.
  */
-export function signsOfLife(context: Call, ports: Ports): HeartbeatHandle {
+export function signsOfLife(context: Pick<Call, 'system' | 'atBoot'>, ports: Ports): HeartbeatHandle {
   let probeGate: GateProbe = () => Promise.resolve();
   const lifetime = scope();
   if (context.atBoot) void giveSignsOfLife(context.system.giveSign, ports, lifetime.signal, () => probeGate());
@@ -38,7 +38,10 @@ export function signsOfLife(context: Call, ports: Ports): HeartbeatHandle {
  * Informs muster-fallback.service that the run has ended or will be retried. A run that could not reach systemd sends
  * nothing, so that the fallback starts the cluster.
  */
-export function giveLastSign({ atBoot, system }: Call, { exitCode, lostSystemd }: RunResult): void {
+export function giveLastSign(
+  { atBoot, system }: Pick<Call, 'system' | 'atBoot'>,
+  { exitCode, lostSystemd }: RunResult,
+): void {
   if (atBoot && !lostSystemd) system.giveSign(exitCode === restartStatus ? 'again' : 'ended');
 }
 
@@ -46,7 +49,11 @@ export function giveLastSign({ atBoot, system }: Call, { exitCode, lostSystemd }
  * If the cluster is disabled (`pcs cluster disable`), asks systemd to stop muster.service and returns true. A stop,
  * unlike a normal exit or a failure, triggers no hook that reports a cluster start.
  */
-export async function endIfDisabled(context: Call, config: Config, ports: Ports): Promise<boolean> {
+export async function endIfDisabled(
+  context: Pick<Call, 'system' | 'atBoot' | 'notice'>,
+  config: Config,
+  ports: Ports,
+): Promise<boolean> {
   if (!context.atBoot || !(await isClusterDisabled(config, ports))) return false;
   const { service } = await ports.systemd.details(bootUnit);
   if (service?.mainPid !== context.system.identity().pid) return false;
@@ -63,7 +70,10 @@ export async function endIfDisabled(context: Call, config: Config, ports: Ports)
  * Shows in `systemctl status` and on the console why `muster up` could not begin, because no report exists then.
  * Returns an exit status if systemd should restart muster, and otherwise rethrows the error.
  */
-export async function announceRefusal(context: Call, error: UserError): Promise<number> {
+export async function announceRefusal(
+  context: Pick<Call, 'system' | 'host' | 'atBoot' | 'givenFile' | 'complain'>,
+  error: UserError,
+): Promise<number> {
   const { system, atBoot } = context;
   const isFileInvalid = error.code === 'file-invalid';
   let reason = error.message;

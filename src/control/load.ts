@@ -13,6 +13,11 @@ import { UserError } from '../messages/catalogue.ts';
 import { load, type LoadOptions } from '../status/node-files.ts';
 import type { Call } from '../cli/call.ts';
 
+export type LoadForRunContext = Pick<
+  Call,
+  'system' | 'host' | 'atBoot' | 'usesBootFile' | 'givenFile' | 'complain' | 'error' | 'within'
+>;
+
 /**
  * The time limit for reading or saving muster's own records. A hanging disk must delay neither the boot nor the next
  * run.
@@ -20,12 +25,15 @@ import type { Call } from '../cli/call.ts';
 export const diskLimit: Milliseconds = 20_000;
 
 /** Reads the file. If it is invalid, this prints all problems and throws. */
-export async function loadOrExplain(context: Call, options?: LoadOptions): Promise<Config> {
+export async function loadOrExplain(
+  context: Pick<Call, 'system' | 'host' | 'givenFile' | 'complain'>,
+  options?: LoadOptions,
+): Promise<Config> {
   const loaded = await load(context, options);
   return loaded.config ?? printProblemsAndThrow(context, loaded);
 }
 
-function printProblemsAndThrow(context: Call, { diagnostics = [], sources }: LoadResult): never {
+function printProblemsAndThrow(context: Pick<Call, 'complain'>, { diagnostics = [], sources }: LoadResult): never {
   // Each line begins with file:line:column, which editors understand.
   context.complain(printDiagnostics(diagnostics, sources));
   throw new UserError('file-invalid', { problems: count(diagnostics.length, 'problem') });
@@ -47,7 +55,7 @@ export interface FileToRun {
  * Reads muster.yaml for `muster up`. If it is invalid at boot, muster uses the last valid copy and says so on the
  * console and in the journal.
  */
-export async function loadToRun(context: Call): Promise<FileToRun> {
+export async function loadToRun(context: LoadForRunContext): Promise<FileToRun> {
   const { system, usesBootFile } = context;
   const loaded = await load(context);
   const { sources } = loaded;

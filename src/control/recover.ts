@@ -11,7 +11,7 @@ import { refuseWithAbandonedLockspace } from './abandoned-lockspace.ts';
 import type { Call } from '../cli/call.ts';
 import { endInterrupted, printObjections, stopServices, stopSignal } from './stop-services.ts';
 
-type RecoverContext = Pick<
+export type RecoverContext = Pick<
   Call,
   'system' | 'host' | 'console' | 'bus' | 'atBoot' | 'errStyle' | 'say' | 'error' | 'complain' | 'withPorts'
 >;

@@ -12,7 +12,7 @@ import { isUp } from '../systemd/systemd.ts';
 import { refuseWithAbandonedLockspace } from './abandoned-lockspace.ts';
 import { loadOrExplain } from './load.ts';
 import type { Call } from '../cli/call.ts';
-import { takeLock } from './take-lock.ts';
+import { takeLock, type LockContext } from './take-lock.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import { createNeedsRootError, misplaced } from '../cli/usage-errors.ts';
 import type { VerbOptions } from '../cli/verbs.ts';
@@ -49,7 +49,10 @@ export async function runReleaseCommand(context: Call<VerbOptions<'release'>>): 
  * Lets a node rejoin that muster holds back after a crash. Does nothing if the node is not held or its cluster is
  * running.
  */
-async function releaseGuard(context: Call, once: boolean): Promise<ReleaseResult> {
+async function releaseGuard(
+  context: LockContext & Pick<Call, 'atBoot' | 'givenFile' | 'complain'>,
+  once: boolean,
+): Promise<ReleaseResult> {
   await refuseWithAbandonedLockspace(context);
   const guard = guardOf(context, await loadOrExplain(context));
   // Take the lock that `muster up` uses. Otherwise a concurrent run could miss this release and keep the node out of
@@ -73,7 +76,12 @@ async function releaseGuard(context: Call, once: boolean): Promise<ReleaseResult
 }
 
 /** Logs the release and starts muster.service without waiting for it. Returns the confirmation to print. */
-async function startReleased(context: Call, once: boolean, ports: Ports, signal: AbortSignal): Promise<string> {
+async function startReleased(
+  context: Pick<Call, 'system' | 'host' | 'console' | 'notice'>,
+  once: boolean,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<string> {
   await logRelease(context, once ? 'muster release --once' : 'muster release', signal);
 
   const reason = await startUnit(ports, signal);
@@ -84,7 +92,7 @@ async function startReleased(context: Call, once: boolean, ports: Ports, signal:
 
 /** Records in the journal who released the node. */
 async function logRelease(
-  { console, system, host, notice }: Call,
+  { console, system, host, notice }: Pick<Call, 'system' | 'host' | 'console' | 'notice'>,
   command: string,
   signal: AbortSignal,
 ): Promise<void> {

@@ -29,7 +29,9 @@ const pollIntervalMs: Milliseconds = 250;
  * Returns the report of the run in progress, and its pid and start time, by which a skip request addresses it. Throws
  * if no run is in progress.
  */
-export async function findCurrentRun(context: Call): Promise<{ report: Report; key: RunKey }> {
+export async function findCurrentRun(
+  context: Pick<Call, 'host' | 'runtime' | 'notice'>,
+): Promise<{ report: Report; key: RunKey }> {
   const live = await readLiveRun(context);
   if (live?.running) return { report: live.report, key: { pid: live.running.pid, startedAt: live.report.startedAt } };
 
@@ -43,7 +45,7 @@ export async function findCurrentRun(context: Call): Promise<{ report: Report; k
  * Returns those named prerequisites that still block the run. Prints a notice for each of the others, such as one that
  * is already met.
  */
-export function chooseSkips(context: Call, report: Report, names: readonly string[]): string[] {
+export function chooseSkips(context: Pick<Call, 'notice'>, report: Report, names: readonly string[]): string[] {
   const settled = report.prerequisites.filter(
     prerequisite => names.includes(prerequisite.name) && !blocksRun(prerequisite),
   );
@@ -77,7 +79,7 @@ function listStillBlocking({ prerequisites, gateMs, events }: Report, names: rea
  * react in time.
  */
 export async function requestSkips(
-  context: Call,
+  context: Pick<Call, 'system' | 'host' | 'console' | 'runtime' | 'notice'>,
   names: readonly string[],
   key: RunKey,
   signal: AbortSignal,
@@ -103,7 +105,11 @@ export async function requestSkips(
 }
 
 /** Adds the request to the file, and keeps the requests of others for the same run. */
-async function writeRequest(context: Call, names: readonly string[], key: RunKey): Promise<void> {
+async function writeRequest(
+  context: Pick<Call, 'system' | 'host' | 'console' | 'runtime'>,
+  names: readonly string[],
+  key: RunKey,
+): Promise<void> {
   const file = skipPath(context.runtime);
   try {
     const others = parseSkips(await context.host.files.read(file), key).filter(({ name }) => !names.includes(name));
@@ -118,7 +124,12 @@ async function writeRequest(context: Call, names: readonly string[], key: RunKey
  * Watches the request file of `muster skip`, and passes its requests to the current run until `runEnded` aborts. An
  * unreadable file counts as no request.
  */
-export function followSkips(context: Call, requests: Orders, key: RunKey, runEnded: AbortSignal): void {
+export function followSkips(
+  context: Pick<Call, 'host' | 'runtime'>,
+  requests: Orders,
+  key: RunKey,
+  runEnded: AbortSignal,
+): void {
   const passOn = oneAtATime(async () => {
     const text = await context.host.files.read(skipPath(context.runtime)).catch(logError);
     if (runEnded.aborted) return;
@@ -128,7 +139,7 @@ export function followSkips(context: Call, requests: Orders, key: RunKey, runEnd
 }
 
 /** Names the user who runs this command, for the report. Behind sudo, that is the user who called sudo. */
-export function whoAsks({ console, system }: Call): string {
+export function whoAsks({ console, system }: Pick<Call, 'system' | 'console'>): string {
   if (system.userId !== 0) return `uid ${system.userId}`;
   const behindSudo = console.environment['SUDO_USER'];
   return behindSudo === undefined ? 'root' : `${printable(behindSudo.slice(0, 64))} (sudo)`;

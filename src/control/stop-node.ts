@@ -22,6 +22,10 @@ import { asObjection, assessStop, unaccepted, type Assessment, type StopTerms } 
 import type { Call } from '../cli/call.ts';
 import { printObjections, stopServices } from './stop-services.ts';
 import { endBootRun } from './take-lock.ts';
+import type { Observer } from '../status/observer.ts';
+
+type StopOutput = Pick<Call, 'console' | 'complain' | 'errStyle' | 'error' | 'notice' | 'say'>;
+type StopContext = Observer & StopOutput & Pick<Call, 'system'>;
 
 /**
  * The services that `muster down` stops if muster.yaml is invalid. Those that are not installed count as already
@@ -56,7 +60,9 @@ interface Survey {
  * Returns the services of muster.yaml. If that is invalid, it returns corosync, corosync-qdevice, pacemaker and pcsd,
  * because a mistake must not prevent a stop.
  */
-export async function servicesToStop(context: Call): Promise<Services> {
+export async function servicesToStop(
+  context: Pick<Call, 'system' | 'host' | 'givenFile' | 'complain' | 'notice'>,
+): Promise<Services> {
   const { config, diagnostics, sources } = await load(context);
   if (config) return config.services;
   context.complain(printDiagnostics(diagnostics, sources));
@@ -66,7 +72,7 @@ export async function servicesToStop(context: Call): Promise<Services> {
 
 /** Stops the services in reverse order, unless that would harm the cluster. */
 export async function stopNode(
-  context: Call,
+  context: StopContext,
   request: NodeStopRequest,
   ports: Ports,
   signal: AbortSignal,
@@ -98,7 +104,7 @@ export async function stopNode(
 
 /** Says what the stop would do, and asks if need be. Returns the objections if nothing may be stopped. */
 async function confirmOrRefuse(
-  context: Call,
+  context: StopOutput,
   { force, dryRun, mayStop, strict }: NodeStopRequest,
   { objections, nextBoot, losses = [], doubt }: Assessment,
   checkAgain: () => Promise<readonly Objection[]>,
@@ -126,14 +132,18 @@ async function confirmOrRefuse(
 }
 
 /** Taking the lock ends a boot that still waits. So `--strict` must refuse before that if the node would not return. */
-export async function refuseInBoot(context: Call, ports: Ports, signal: AbortSignal): Promise<StopResult | undefined> {
+export async function refuseInBoot(
+  context: StopContext,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<StopResult | undefined> {
   if (context.bus === 'user' || (await ports.systemd.unit(bootUnit)).activeState !== 'activating') return undefined;
   const assessment = await assessStop(context, { strict: true, mayStop: [], running: [] }, ports, signal);
   if (assessment.objections.length === 0) return undefined;
   return { ...assessment, objections: refuse(context, assessment.objections), exitCode: exitStatus.failure };
 }
 
-function printLosses(context: Call, losses: readonly Loss[]): void {
+function printLosses(context: Pick<Call, 'complain' | 'errStyle'>, losses: readonly Loss[]): void {
   if (losses.length > 0) printObjections(context, labelled('resources-would-stop'), [asObjection(losses)]);
 }
 
@@ -147,7 +157,7 @@ async function surveyServices(services: Services, ports: Ports): Promise<Survey>
   return { units, states, running, stuck, isAllDown: running.length === 0 && !stuck };
 }
 
-function refuse(context: Call, objections: readonly Objection[]): readonly Objection[] {
+function refuse(context: Pick<Call, 'complain' | 'errStyle'>, objections: readonly Objection[]): readonly Objection[] {
   // Do not suggest `--force` while dlm locks are in use, because the cluster would then certainly fence this node.
   const anyway = objections.some(({ code }) => code === 'locks') ? [] : ['to stop anyway: muster down --force'];
   printObjections(context, labelled('would-harm', { done: 'stopped' }), objections, ...anyway);
@@ -158,7 +168,7 @@ function refuse(context: Call, objections: readonly Objection[]): readonly Objec
  * Makes sure that neither muster.service nor muster-fallback.service starts the cluster again, and that muster.service
  * does not stay active.
  */
-async function withdrawBootUnit(context: Call, ports: Ports): Promise<void> {
+async function withdrawBootUnit(context: Pick<Call, 'system' | 'bus' | 'notice'>, ports: Ports): Promise<void> {
   // Stop a muster.service that is still starting or waiting for its restart, because it would start the cluster again.
   if (await endBootRun(ports)) context.notice('boot-run-ended');
   if (context.bus === 'user') return;
@@ -176,20 +186,25 @@ async function withdrawBootUnit(context: Call, ports: Ports): Promise<void> {
 
 type Done = Pick<StopResult, 'exitCode' | 'services'>;
 
-function reportAllDown(context: Call, { units, states }: Survey): Done {
+function reportAllDown(context: Pick<Call, 'say'>, { units, states }: Survey): Done {
   context.say(`nothing to stop, because ${units.join(', ')} ${units.length === 1 ? 'is' : 'are'} down`);
   return { exitCode: exitStatus.success, services: states.toReversed().map(wasDown) };
 }
 
 /** Says what a stop would do, for a dry run. */
-function describeStop(context: Call, { running, stuck }: Survey): Done {
+function describeStop(context: Pick<Call, 'error' | 'say'>, { running, stuck }: Survey): Done {
   if (stuck) return reportResults(context, [stuck]);
 
   context.say(`muster down would stop ${running.toReversed().join(', then ')}`);
   return { exitCode: exitStatus.success };
 }
 
-async function performStop(context: Call, { units }: Survey, ports: Ports, signal: AbortSignal): Promise<Done> {
+async function performStop(
+  context: Pick<Call, 'system' | 'console' | 'error' | 'say'>,
+  { units }: Survey,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<Done> {
   const services = await stopServices(context, units, ports, signal);
   const done = reportResults(context, services);
   if (done.exitCode === exitStatus.success && units.includes(pcsd)) await awaitPcsdRuby(context, ports, signal);
@@ -200,12 +215,16 @@ async function performStop(context: Call, { units }: Survey, ports: Ports, signa
  * Waits for pcsd's helper pcsd-ruby to stop. It can miss SIGTERM, and a reboot would then hang silently until its
  * timeout. muster waits for it last, so that it does not delay the cluster's stop.
  */
-async function awaitPcsdRuby(context: Call, ports: Ports, signal: AbortSignal): Promise<void> {
+async function awaitPcsdRuby(
+  context: Pick<Call, 'system' | 'console' | 'say'>,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<void> {
   const [state] = await ports.systemd.list([pcsdRuby]);
   if (state?.activeState === 'deactivating') await stopServices(context, [pcsdRuby], ports, signal);
 }
 
-function reportResults(context: Call, services: readonly StoppedService[]): Done {
+function reportResults(context: Pick<Call, 'error'>, services: readonly StoppedService[]): Done {
   const failed = services.find(({ result }) => result === 'failed');
   if (failed) context.error('stop-failed', failed);
   return { exitCode: failed ? exitStatus.failure : exitStatus.success, services };
@@ -215,7 +234,11 @@ function reportResults(context: Call, services: readonly StoppedService[]): Done
  * Warns if the node would not start after a reboot, because a reboot often follows `muster down`. The stop continues,
  * because it may be urgent.
  */
-function warnOfNextBoot(context: Call, nextBoot: NextBoot, strict: boolean): void {
+function warnOfNextBoot(
+  context: Pick<Call, 'console' | 'errStyle' | 'notice' | 'say'>,
+  nextBoot: NextBoot,
+  strict: boolean,
+): void {
   if (strict && nextBoot.outcome === 'unknown') context.console.err(renderNextBoot(nextBoot, context.errStyle));
   if (nextBoot.outcome === 'disabled') context.say(`after a reboot ${nextBoot.summary}; see: muster plan`);
   if (!isAlarming(nextBoot)) return;

@@ -24,7 +24,7 @@ export function stopSignal(system: Call['system']): AbortSignal {
 }
 
 /** Returns the exit status if a signal has ended the stop, and throws any other error. */
-export function endInterrupted(context: Call, error: unknown, command: string): number {
+export function endInterrupted(context: Pick<Call, 'error'>, error: unknown, command: string): number {
   if (!(error instanceof Stopped)) throw error;
   context.error('stop-interrupted', { command });
   return exitCodeOf('interrupted', error.cause);
@@ -35,7 +35,7 @@ export function endInterrupted(context: Call, error: unknown, command: string): 
  * lines.
  */
 export function printObjections(
-  context: Call,
+  context: Pick<Call, 'complain' | 'errStyle'>,
   heading: string,
   objections: readonly Objection[],
   ...closingLines: string[]
@@ -50,7 +50,7 @@ export function printObjections(
 
 /** Stops the units in reverse order, and prints each step. */
 export function stopServices(
-  context: Call,
+  context: Pick<Call, 'system' | 'console' | 'say'>,
   units: readonly string[],
   ports: Ports,
   signal: AbortSignal,

@@ -9,7 +9,7 @@ import type { Call } from '../cli/call.ts';
  * Ignores Ctrl-Z until the returned function is called. The first Ctrl-Z prints a notice, in which `untilText` says how long
  * this lasts. A suspended muster could leave corosync without pacemaker, and other nodes might fence this one.
  */
-export function holdSuspend({ system, console }: Call, untilText: string): () => void {
+export function holdSuspend({ system, console }: Pick<Call, 'system' | 'console'>, untilText: string): () => void {
   let hasExplained = false;
   return system.refuseSuspend(() => {
     if (!hasExplained) console.err(`muster: ${labelled('suspend-refused', { end: untilText })}\n`);
@@ -21,7 +21,7 @@ export function holdSuspend({ system, console }: Call, untilText: string): () =>
  * Returns a listener for run events that disables Ctrl-Z while corosync may run without pacemaker, as after pacemaker
  * has failed. The first start needs no such protection, because systemd starts both in one transaction.
  */
-export function holdHalfWay(context: Call, { services }: Config): EventSink | undefined {
+export function holdHalfWay(context: Pick<Call, 'system' | 'console'>, { services }: Config): EventSink | undefined {
   if (!services.some(({ unit }) => unit === pacemaker)) return undefined;
 
   let allowSuspend: (() => void) | undefined;

@@ -21,6 +21,8 @@ import { parseJson } from '../report/report.ts';
 import type { Call } from '../cli/call.ts';
 import type { Lock, System } from '../cli/context.ts';
 
+export type LockContext = Pick<Call, 'system' | 'host' | 'bus' | 'runtime' | 'notice' | 'withPorts'>;
+
 const holderSchema = z.object({
   pid: z.number(),
   trigger: z.string(),
@@ -38,7 +40,7 @@ type Verb = 'up' | 'down' | 'release';
  * Takes the lock that lets only one muster process change the node. If muster.service holds it but only waits for
  * prerequisites, this command takes over. muster.service resumes afterwards, except after `muster down`.
  */
-export async function takeLock(context: Call, verb: Verb): Promise<HeldLock> {
+export async function takeLock(context: LockContext, verb: Verb): Promise<HeldLock> {
   const lock = await tryRunLock(context, verb);
   if (lock.acquired) return lock;
 
@@ -56,7 +58,7 @@ export async function takeLock(context: Call, verb: Verb): Promise<HeldLock> {
  * Takes the lock from a waiting muster.service by stopping that unit, and starts it again except for `muster down`.
  * Unlike a failure, a stop triggers no alert hooks.
  */
-async function takeOver(context: Call, ports: Ports, verb: Verb): Promise<Lock | undefined> {
+async function takeOver(context: LockContext, ports: Ports, verb: Verb): Promise<Lock | undefined> {
   const [gate, ...daemons] = await ports.systemd.list([gateUnit, ...clusterDaemons]);
   // The boot queues start jobs for the cluster daemons, which wait behind muster-gate.service. Such a job does not mean
   // that muster has started a daemon, so this command may still take over.
@@ -86,7 +88,7 @@ const maxFailures = 12;
  * Takes the lock for `muster up`. muster.service waits for a typed `muster up` that holds it, because that one may fail
  * and nothing else would retry. It gives up if `muster down` holds the lock.
  */
-export async function takeLockToStart(context: Call, ports: Ports): Promise<HeldLock> {
+export async function takeLockToStart(context: LockContext & Pick<Call, 'atBoot'>, ports: Ports): Promise<HeldLock> {
   if (!context.atBoot) return takeLock(context, 'up');
 
   let waited = false;
@@ -110,7 +112,7 @@ export async function takeLockToStart(context: Call, ports: Ports): Promise<Held
   }
 }
 
-function tryRunLock(context: Call, verb: Verb): Promise<Lock> {
+function tryRunLock(context: Pick<Call, 'system' | 'host' | 'runtime'>, verb: Verb): Promise<Lock> {
   const { pid, trigger } = context.system.identity();
   const since = context.host.clock.wallTime().toISOString();
   // units/muster-fallback finds the process only if this text begins with `{"pid":`, so that key must come first.
