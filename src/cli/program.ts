@@ -14,7 +14,7 @@ import type { CommonOptions, OptionDefinition, VerbDefinition, VerbName } from '
 import { commonOptions, forTools, helpOption, verbs } from './verbs.ts';
 
 /** A function that implements one subcommand, such as `muster status`, and returns the exit status. */
-type Verb = (context: Call, args: readonly string[]) => number | Promise<number>;
+type Verb = (context: Call<CommonOptions>, args: readonly string[]) => number | Promise<number>;
 
 /** A verb's module loads on first use, so that `--help` is quick. */
 const verbLoaders: Readonly<Record<VerbName, () => Promise<Verb>>> = {
@@ -150,7 +150,7 @@ export function createProgram(
       .addHelpText('after', `\nExamples:\n${renderExamples(verb.examples)}`)
       .action(async () => {
         const run = await verbLoaders[verb.name]();
-        onExit(await run(new Call(context, command.opts<CommonOptions>()), command.args));
+        onExit(await run(new Call<CommonOptions>(context, command.opts<CommonOptions>()), command.args));
       });
   }
   return program;
