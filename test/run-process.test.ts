@@ -120,7 +120,7 @@ describe.each(forms)('the program as $form', ({ build, name }) => {
       expect([code, err]).toEqual([0, '']);
     });
 
-    test('a result that could not be written is told, and is no success', () => {
+    test('a failed write of the result is reported, and fails the command', () => {
       const { code, err } = program.shell(`muster ${check} >/dev/full`);
       expect(code).toBe(1);
       expect(err).toMatch(
@@ -147,7 +147,7 @@ describe.each(forms)('the program as $form', ({ build, name }) => {
   });
 });
 
-test('the file for a Node names no path of the machine that built it', () => {
+test('the bundle names no path of the machine that built it', () => {
   const bundle = buildBundle();
   const text = readFileSync(bundle.program, 'utf8');
   bundle.remove();

@@ -5,7 +5,7 @@ import { labelled } from '../../src/messages/catalogue.ts';
 import { SystemdError } from '../../src/systemd/systemd.ts';
 import { node } from './support/node.ts';
 
-describe('wrong usage is told in words, with what was meant, and ends with 2', () => {
+describe('wrong usage prints a message with a suggestion, and exits with 2', () => {
   test.each<[string, string[], string]>([
     ['a misspelt verb', ['upp'], 'muster: unknown-name: no such verb: upp (did you mean up?)\n'],
     ['another one', ['isntall'], 'muster: unknown-name: no such verb: isntall (did you mean install?)\n'],
@@ -151,7 +151,7 @@ describe('wrong usage is told in words, with what was meant, and ends with 2', (
     expect([testNode.requests(), testNode.connections.open, testNode.stores.names()]).toEqual([[], 0, []]);
   });
 
-  test('what commander says in words that are not known here keeps them', () => {
+  test('an unknown error code of commander keeps its text', () => {
     const error = new CommanderError(1, 'commander.error', 'error: nobody knows');
     expect(explainUsage(error, new Command(), [])).toEqual(['wrong-usage', { reason: 'nobody knows' }]);
     expect(labelled(...explainUsage(error, new Command(), []))).toBe('wrong-usage: nobody knows; see: muster --help');
@@ -177,7 +177,7 @@ describe('somebody who is not root', () => {
     [['plan', '--fix'], /^muster: needs-root: muster plan --fix writes below \/etc\/systemd\/system: run it as root, /],
     [['install'], /^muster: needs-root: muster install changes what systemd starts at boot: run it as root/],
     [['uninstall'], /^muster: needs-root: muster uninstall changes what systemd starts at boot: run it as root/],
-  ])('cannot %j, and reads why', async (argv, says) => {
+  ])('cannot run %j, and gets the reason', async (argv, says) => {
     const testNode = node({ system: { userId: 1000 } });
     const { code, out, err } = await testNode.run(...argv);
     expect([code, out]).toEqual([2, '']);
@@ -228,7 +228,7 @@ describe('when systemd does not answer', () => {
     expect(testNode.world.host.clock.now()).toBeLessThanOrEqual(10_000);
   });
 
-  test('plan --fix writes nothing, since it cannot know whether that would make a circle', async () => {
+  test('plan --fix writes nothing, because it cannot rule out an ordering cycle', async () => {
     const testNode = node({ file: 'version: 1\nprerequisites: { data: { mount: /srv/data } }\n' });
     testNode.world.systemd.loseBus();
     const { code, err } = await testNode.run('plan', '--fix');
@@ -236,7 +236,7 @@ describe('when systemd does not answer', () => {
     expect(err).toMatch(/^muster: bus-silent: systemd cannot be reached for .*\n$/);
   });
 
-  test('at boot it is waited for, and the report says how it ended', async () => {
+  test('a boot waits for the bus, and then succeeds', async () => {
     const identity = {
       host: 'n1',
       bootId: '3f1a9b52-6f6e-4c1d-9a55-0d0c5c0e7a11',
@@ -250,7 +250,7 @@ describe('when systemd does not answer', () => {
     expect((await testNode.run('up')).code).toBe(0);
   });
 
-  test('where it cannot even be known where the bus is, no verb shows a stack trace', async () => {
+  test('no verb shows a stack trace if the address of the bus is unknown', async () => {
     const connect = () => Promise.reject(new SystemdError('bus-unknown'));
     for (const verb of ['up', 'check', 'plan', 'down']) {
       const { code, out, err } = await node({ system: { connect } }).run(verb, '--user');

@@ -88,7 +88,7 @@ describe('muster explain', () => {
     expect(out.split('\n').filter(line => line.length > 40 && line.trim().includes(' '))).toEqual([]);
   });
 
-  test('of an unknown code says what may be meant, and shows nothing', async () => {
+  test('suggests a similar code for an unknown one, and prints no entry', async () => {
     expect(await node().run('explain', 'need-root', 'gap', 'zzz')).toEqual({
       code: 2,
       out: '',
@@ -96,7 +96,7 @@ describe('muster explain', () => {
     });
   });
 
-  test('completes: the codes, one a line, each once', async () => {
+  test('offers each code once for completion', async () => {
     const codes = (await node().run('completion', '--names', 'codes')).out.trimEnd().split('\n');
     expect(codes).toContain('unit-masked');
     expect(codes).toEqual([...new Set(codes)]);

@@ -87,7 +87,7 @@ describe('muster rehearse', () => {
       ['--scenario', 's.yaml'],
       /scenario-unreadable: the scenario \/root\/s\.yaml cannot be read: there is no such file/,
     ],
-  ])('%j is wrong usage, told with what would be right', async (argv, says) => {
+  ])('%j is wrong usage, and the message names the valid form', async (argv, says) => {
     const ended = await run(argv);
     expect([ended.code, ended.out, ended.err]).toEqual([2, '', expect.stringMatching(says)]);
   });
@@ -109,7 +109,7 @@ describe('muster rehearse', () => {
     }
   });
 
-  test('-v tells each event as up does, -q nothing at all', async () => {
+  test('-v prints each event as up does, and -q prints nothing', async () => {
     const { err } = await run(['-v', '--format', 'json']);
     const events = err
       .trimEnd()
@@ -119,7 +119,7 @@ describe('muster rehearse', () => {
     expect(await run(['-q', '--never', 'data'])).toEqual({ code: 124, out: '', err: '' });
   });
 
-  test('options go before what the scenario says', async () => {
+  test('options override the scenario file', async () => {
     const scenario = 'scenario: 1\nprerequisites: { data: never, nas: 7s }\n';
     expect((await run(['--scenario', 's.yaml'], scenario)).code).toBe(124);
     const { code, out } = await run(['--scenario', 's.yaml', '--delay', 'data=3s', '--format', 'json'], scenario);
@@ -129,7 +129,7 @@ describe('muster rehearse', () => {
     ]);
   });
 
-  test('knows why a lone node is not quorate, and does not have it stopped for that', async () => {
+  test('explains why a lone node has no quorum, and does not stop it', async () => {
     const scenario = 'scenario: 1\ncluster: { quorate: false, waitForAll: true }\n';
     const text = 'version: 1\nstack: { requireQuorum: true }\n';
     const { code, out } = await run(['--scenario', 's.yaml'], scenario, text);
@@ -138,7 +138,7 @@ describe('muster rehearse', () => {
     expect(out).not.toContain('systemctl stop');
   });
 
-  test('a scenario with mistakes is told as a file is, and nothing is rehearsed', async () => {
+  test('reports the mistakes of a scenario file, and simulates nothing', async () => {
     const { code, out, err } = await run(['--scenario', 's.yaml'], 'scenario: 1\nprerequisites: { dta: 5s }\n');
     expect([code, out]).toEqual([78, '']);
     expect(err).toMatch(
@@ -147,7 +147,7 @@ describe('muster rehearse', () => {
     expect(err).toContain('1 problem in the scenario: nothing was rehearsed');
   });
 
-  test('explores: each way to end with a scenario that brings it about again', async () => {
+  test('--explore gives each outcome a scenario that reproduces it', async () => {
     const { code, out } = await run(['--explore', '60', '--seed', '5', '--format', 'json']);
     expect(code).toBe(0);
     const found = JSON.parse(out) as {

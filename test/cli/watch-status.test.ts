@@ -27,7 +27,7 @@ async function watching(options: NodeOptions, ...argv: string[]) {
 
 const terminal = { outIsTerminal: true, environment: { TERM: 'xterm' } };
 
-test('in a pipe it says again only what has changed, through the end of the run', async () => {
+test('in a pipe it prints only after a change, until the run has ended', async () => {
   const { testNode, clock, run, watch, interrupt } = await watching({});
   expect(watch.out).toMatch(/^in progress for 10s on n1/);
   await clock.advance(20_000);
@@ -97,7 +97,7 @@ test('it ends when nobody reads any more', async () => {
   expect((await watch.end()).code).toBe(0);
 });
 
-test('what cannot be seen is said once, not at every look', async () => {
+test('a warning is printed once, and not at every refresh', async () => {
   const testNode = node({ file, system: { userId: 1000 } });
   testNode.stores.fail('/run/muster', 'EACCES: permission denied');
   const watch = await testNode.begin('status', '--watch');
@@ -117,7 +117,7 @@ test.each([
   expect(err).toContain(says);
 });
 
-test('in a stuck boot it counts from the first attempt', async () => {
+test('in a stuck boot it counts from the first invocation', async () => {
   const boot = await stuckFor(3 * hour);
   const run = await boot.begin('up');
   await boot.world.host.clock.advance(60_000);

@@ -37,7 +37,7 @@ test.each<[string, NodeOptions]>([
   expect((await testNode.run('status', '--check')).code).toBe(2);
 });
 
-test('a run whose failure has left one tries no second attempt of the stack, and says to reboot', async () => {
+test('a run that leaves an abandoned lockspace does not retry the stack, and advises a reboot', async () => {
   const file = 'version: 1\nstack: { attempts: 2 }\nservices: [corosync, { unit: pacemaker, attempts: 1 }]\n';
   const testNode = node({ file, daemons: { pacemaker: { starts: [{ takes: 2000, ends: { exitStatus: 1 } }] } } });
   testNode.world.host.clock.schedule(1000, () => abandon(testNode));

@@ -14,7 +14,7 @@ async function toldAtBoot(options: NodeOptions) {
   return lines;
 }
 
-test('a boot that needs somebody is told on the console, with its steps', async () => {
+test('a failed boot writes its reason and remedy on the console', async () => {
   const lines = await toldAtBoot({ daemons: { corosync: { starts: [{ ends: { exitStatus: 8 } }] } } });
   expect(lines).toEqual([
     expect.stringMatching(/^muster: failed: corosync\.service/),
@@ -29,6 +29,6 @@ test('a boot that needs somebody is told on the console, with its steps', async 
 test.each<[string, NodeOptions]>([
   ['that is ready', {}],
   ['that begins again by itself', { file: 'version: 1\ndeadline: 5s\nprerequisites: { gone: { path: /srv/gone } }\n' }],
-])('a boot %s is not', async (_, options) => {
+])('a boot %s writes nothing on the console', async (_, options) => {
   expect(await toldAtBoot(options)).toEqual([]);
 });

@@ -16,7 +16,7 @@ function booting(trigger: 'boot' | 'manual' = 'boot', more: Partial<System> = {}
   return testNode;
 }
 
-test('a late run at boot says that it tries again by itself, and the next which attempt it is', async () => {
+test('a late run at boot announces its restart, and the next run counts the invocations', async () => {
   const told: string[] = [];
   const testNode = booting('boot', { notify: ([status = '']) => Promise.resolve(void told.push(status)) });
   const first = await testNode.run('up');
@@ -38,13 +38,13 @@ test('a late run at boot says that it tries again by itself, and the next which 
   expect(JSON.parse(third.out)).toMatchObject({ attempt: { number: 3, last: 'late: san' } });
 });
 
-test('a run by hand tries once, and counts for nothing', async () => {
+test('a manual run is neither restarted nor counted', async () => {
   const testNode = booting('manual');
   expect((await testNode.run('up')).err).not.toContain('tries again by itself');
   expect((await testNode.run('up')).err).not.toContain('attempt');
 });
 
-test('a run that crashed counts as an attempt', async () => {
+test('a run that crashed counts as an invocation', async () => {
   const testNode = booting();
   const first = await testNode.begin('up');
   await testNode.world.host.clock.advance(5000);

@@ -19,7 +19,7 @@ const words = ({ signs }: Boot) => signs.map(sign => sign.split(' ')[1]);
 const holder = (verb: string, trigger: string) =>
   JSON.stringify({ pid: 301, verb, trigger, since: '2025-01-01T00:00:00Z' });
 
-describe('signs of life', () => {
+describe('heartbeats', () => {
   test('begin after 3s, and the last one says that the run has ended', async () => {
     const testNode = await boot({ file: waitsForData() });
     dataComes(testNode, 10_000);
@@ -111,7 +111,7 @@ describe('by hand at a shut gate', () => {
     return testNode;
   }
 
-  test('muster up goes first, lets the jobs of the boot through, and gives no sign', async () => {
+  test('muster up takes over, opens the gate, and writes no heartbeat', async () => {
     const testNode = await waiting();
     expect((await testNode.run('up', '--without', 'data')).code).toBe(0);
     expect([pacemaker, follows.name, needs.name].map(unit => testNode.startsOf(unit))).toEqual([[300], [300], [300]]);
@@ -134,7 +134,7 @@ describe('by hand at a shut gate', () => {
     expect(await testNode.parked()).toContain(`${needs.name} needs`);
   });
 
-  test('muster down lets the boot end without the cluster, and tells the fallback', async () => {
+  test('muster down parks the jobs, and informs the fallback', async () => {
     const testNode = await waiting();
     // pcsd has to be up, because muster stops no service in the middle of its start.
     await testNode.pass(2000);
@@ -181,7 +181,7 @@ describe('after the fallback has stepped in', () => {
     expect(await testNode.run('status', '--check')).toMatchObject({ code, out });
   });
 
-  test('it is named without its note too', async () => {
+  test('the fallback is named even without its note', async () => {
     const testNode = await fellBack(true);
     await testNode.stores.files.remove(fallbackNote);
     expect((await testNode.run('status', '--format', 'json')).out).toContain(`${fallbackUnit} has failed`);

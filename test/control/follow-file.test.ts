@@ -44,7 +44,7 @@ test('it reports an invalid file once, and uses the next valid one', async () =>
   expect((await run.end()).code).toBe(0);
 });
 
-test('it notices a new drop-in', async () => {
+test('it notices a new fragment', async () => {
   const { run, write } = await waitingBoot();
   await write('prerequisites: { more: { path: /srv/ready } }\n', 7, '/etc/muster/muster.d/more.yaml');
   expect(run.err).toContain('new: more');
@@ -59,7 +59,7 @@ test('it says nothing if the file is saved unchanged', async () => {
   expect((await run.end()).err).not.toContain('read again');
 });
 
-test('other services end the attempt, so that systemd starts the next one with them', async () => {
+test('changed services end the run, so that systemd restarts muster with them', async () => {
   const { testNode, run, write } = await waitingBoot();
   await write(`${mended}services: [corosync, pacemaker]\n`, 7);
   const { code, out } = await run.end();
@@ -73,7 +73,7 @@ test('a run by hand keeps its file', async () => {
   expect([hasStarted(testNode), (await run.end()).code]).toEqual([false, 124]);
 });
 
-test('the status and the end of an attempt name muster skip', async () => {
+test('the status and the end of a run name muster skip', async () => {
   const { testNode, run } = await waitingBoot();
   const advice = /to start without it:\s+muster skip data/;
   expect((await testNode.run('status')).out).toMatch(advice);

@@ -85,7 +85,7 @@ services: [corosync, pacemaker, { unit: pcsd, requires: [data] }]
     expect(testNode.requests()).toContain('stop corosync');
   });
 
-  test('a lost terminal leaves nothing down that was to be restarted: neither part of it ends then', async () => {
+  test('ignores SIGHUP during both the stop and the start', async () => {
     const hangUps: unknown[] = [];
     const stopOnSignals = (_: unknown, onHangup?: () => void) => void hangUps.push(onHangup);
     const testNode = node({ ...running, cluster: { joins: Infinity }, system: { stopOnSignals } });
@@ -115,7 +115,7 @@ services: [corosync, pacemaker, { unit: pcsd, requires: [data] }]
       ', whatever a start would wait for',
       { file: 'version: 1\nprerequisites: { data: { path: /srv/data, required: true } }\n' },
     ],
-  ])('tells a corosync that is stopped by a signal to go on, which may be all it needs%s', async (_, file) => {
+  ])('first sends SIGCONT to a suspended corosync%s', async (_, file) => {
     const testNode = node({ ...running, ...file });
     stall(testNode, 'corosync');
     testNode.world.host.commands.answer(quorumtool, { takes: Infinity });
@@ -161,7 +161,7 @@ services: [corosync, pacemaker, { unit: pcsd, requires: [data] }]
     },
   );
 
-  test('and says so when it cannot be told', async () => {
+  test('reports a SIGCONT that fails', async () => {
     const testNode = node(running);
     stall(testNode, 'corosync');
     testNode.world.host.commands.answer(quorumtool, { takes: Infinity });
@@ -176,7 +176,7 @@ services: [corosync, pacemaker, { unit: pcsd, requires: [data] }]
     );
   });
 
-  test('restarts it when that did not do', async () => {
+  test('restarts corosync if SIGCONT does not help', async () => {
     const testNode = node(running);
     stall(testNode, 'corosync');
     testNode.world.host.commands.answer(quorumtool, outOfTheRing);
@@ -196,7 +196,7 @@ services: [corosync, pacemaker, { unit: pcsd, requires: [data] }]
     expect(err).toMatch(/corosync\.service is down although pacemaker\.service is active/);
   });
 
-  test('goes no further when one does not stop', async () => {
+  test('gives up if a service does not stop', async () => {
     const testNode = node({
       daemons: { ...running.daemons, pacemaker: { ...up, stopTakes: Infinity, timeoutStop: 60_000 } },
       cluster: { joins: Infinity },
@@ -227,7 +227,7 @@ describe('muster up --recover does nothing', () => {
     expect(err).toContain('leave out --user');
   });
 
-  test('without anybody to ask', async () => {
+  test('without a terminal to ask on', async () => {
     const testNode = node(broken);
     const { code, err } = await testNode.run('up', '--recover');
     expect([code, testNode.requests()]).toEqual([2, []]);
@@ -279,7 +279,7 @@ describe('muster up --recover does nothing', () => {
     expect(err).toContain('muster will stop pacemaker.service, and then start all that is down');
   });
 
-  test('when interrupted while it looks', async () => {
+  test('if it is interrupted during its checks', async () => {
     const testNode = node(broken);
     const begun = await testNode.begin('up', '--recover', '--yes');
     testNode.world.host.clock.schedule(5000, () => testNode.world.signal('SIGINT'));

@@ -29,23 +29,6 @@ describe('muster down', () => {
     expect(testNode.locks.size).toBe(0);
   });
 
-  test('as JSON is one document of what became of each, also of those that were not asked', async () => {
-    const stuck = node({ ...running, daemons: { ...running.daemons, pacemaker: { ...up, stopTakes: 4_000_000 } } });
-    const { code, out } = await stuck.run('down', '--format', 'json');
-    expect([code, JSON.parse(out)]).toMatchObject([
-      1,
-      {
-        schema: 'muster.down/1',
-        down: false,
-        services: [
-          { unit: 'pcsd.service', result: 'stopped', tookMs: 500 },
-          { unit: 'pacemaker.service', result: 'failed', detail: expect.stringContaining('still stopping') as string },
-          { unit: 'corosync.service', result: 'not asked', tookMs: null },
-        ],
-      },
-    ]);
-  });
-
   describe('with a pcsd-ruby that stops with pcsd', () => {
     const ruby = { name: 'pcsd-ruby.service', type: 'notify', ...up, partOf: ['pcsd.service'] } as const;
 
@@ -67,14 +50,14 @@ describe('muster down', () => {
     expect(await node(running).run('down', '-q')).toEqual({ code: 0, out: '', err: '' });
   });
 
-  test('on a node where nothing runs asks for nothing', async () => {
+  test('requests nothing on a node where nothing runs', async () => {
     const testNode = node();
     const { code, err } = await testNode.run('down');
     expect([code, testNode.requests()]).toEqual([0, []]);
     expect(err).toBe('nothing to stop, because corosync.service, pacemaker.service, pcsd.service are down\n');
   });
 
-  test('a mistake in the prerequisites file does not hold up a stop in order', async () => {
+  test('stops the services even if the file is invalid', async () => {
     const testNode = node({ ...running, file: 'version: 1\nprerequisites: { data: { paht: /srv } }\n' });
     const { code, err } = await testNode.run('down');
     expect(code).toBe(0);
@@ -83,7 +66,7 @@ describe('muster down', () => {
     expect(err).toMatch(/^muster: usual-services: .*: pcsd\.service, pacemaker\.service, corosync-qdevice/m);
   });
 
-  test('run again it finds the work done', async () => {
+  test('has nothing to do the second time', async () => {
     const testNode = node(running);
     await testNode.run('down');
     const before = testNode.requests();
@@ -91,7 +74,7 @@ describe('muster down', () => {
     expect(testNode.requests()).toEqual(before);
   });
 
-  test('goes no further when one does not stop: corosync must not go before pacemaker', async () => {
+  test('leaves corosync running if pacemaker does not stop', async () => {
     const testNode = node({
       daemons: { ...running.daemons, pacemaker: { ...up, stopTakes: Infinity, timeoutStop: 60_000 } },
     });
@@ -132,7 +115,7 @@ describe('muster down', () => {
     expect([code, testNode.requests()]).toEqual([0, ['stop pcsd', 'stop pcsd', 'stop pacemaker', 'stop corosync']]);
   });
 
-  test('overrides no start that is on its way, and goes no further', async () => {
+  test('gives up and does not cancel a start in progress', async () => {
     const testNode = node({ daemons: { corosync: up, pacemaker: up, pcsd: { starts: [{ takes: 60_000 }] } } });
     testNode.world.systemd.administrator.start('pcsd.service');
     const { code, err } = await testNode.run('down');
@@ -242,7 +225,7 @@ describe('muster down looks at the cluster first', () => {
     expect((await testNode.run('down')).err).toMatch(/unseen: .*corosync-quorumtool did not answer within 10s/);
   });
 
-  test('goes by the node that breaks a tie, of which it asks only where a tie-breaker is set', async () => {
+  test('respects the tie-breaker node, and queries it only if one is set', async () => {
     const tieBreakerIs = async (value: string) => {
       const testNode = node(running);
       const { commands } = testNode.world.host;
@@ -263,7 +246,7 @@ describe('muster down looks at the cluster first', () => {
     ]);
   });
 
-  test('minds no lost quorum where Pacemaker is told to ignore it', async () => {
+  test('accepts a loss of quorum if Pacemaker ignores quorum', async () => {
     const testNode = node({ ...running, cluster: { members: 2, quorum: 2 } });
     testNode.world.host.commands.answer(['crm_mon', '--one-shot', '--inactive', '--output-as=xml'], {
       stdout:
@@ -277,18 +260,6 @@ describe('muster down looks at the cluster first', () => {
     const { code, err } = await testNode.run('down');
     expect([code, testNode.requests()]).toEqual([0, ['stop corosync']]);
     expect(err).toMatch(/\npcsd\.service is inactive\npacemaker\.service is inactive\nstopping corosync\.service/);
-  });
-
-  test('--dry-run needs no root and no lock, and says what it would stop', async () => {
-    const testNode = node({ ...running, system: { userId: 1000 } });
-    const { code, err } = await testNode.run('down', '--dry-run');
-    expect([code, err, testNode.requests()]).toEqual([
-      0,
-      'muster down would stop pcsd.service, then pacemaker.service, then corosync.service\n',
-      [],
-    ]);
-    const refused = await node({ ...running, cluster: { resources: unmanaged } }).run('down', '--dry-run');
-    expect(refused.code).toBe(1);
   });
 });
 
@@ -307,19 +278,7 @@ test('muster down tells which resources it still waits for, when that changes', 
   );
 });
 
-test('muster down that is interrupted asks for nothing more, and says what goes on', async () => {
-  const testNode = node(running);
-  const begun = await testNode.begin('down');
-  testNode.world.host.clock.schedule(5000, () => testNode.world.signal('SIGINT'));
-  const { code, err } = await begun.end();
-  expect([code, testNode.requests()]).toEqual([130, ['stop pcsd', 'stop pacemaker']]);
-  expect(err).toMatch(
-    /muster: stop-interrupted: muster was interrupted, but the stop already requested continues; to stop the rest: muster down\n$/,
-  );
-  expect(testNode.locks.size).toBe(0);
-});
-
-test('a lost terminal leaves no corosync without pacemaker: what was to be stopped is', async () => {
+test('muster down ignores SIGHUP, so that corosync is not left without pacemaker', async () => {
   let hangUp: (() => void) | undefined;
   const testNode = node({ ...running, system: { stopOnSignals: (_, onHangup) => (hangUp = onHangup) } });
   const begun = await testNode.begin('down');

@@ -93,7 +93,7 @@ describe('Ctrl-Z', () => {
     expect(refused).toBeUndefined();
   });
 
-  test('suspends a run that only waits, and one that looks', async () => {
+  test('suspends a waiting run and a read-only command', async () => {
     expect((await heldDuring(['up', '--dry-run'], {})).first).toBeUndefined();
     const waiting = await heldDuring(['up'], {
       file: 'version: 1\ndeadline: 5s\nprerequisites: { gone: { path: /srv/gone } }\n',

@@ -1,39 +1,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { Config } from '../../src/config/config.ts';
-import { readConfig } from '../../src/config/read-config.ts';
 import type { kinds } from '../../src/kinds/spec.ts';
 import { explore } from '../../src/rehearsal/explore.ts';
-import { rehearse, type Rehearsal, type RehearsalOptions } from '../../src/rehearsal/rehearse.ts';
-import { readScenario, writeScenario } from '../../src/rehearsal/scenario-file.ts';
-import { defectsOf } from '../engine/support/defects.ts';
+import type { RehearsalOptions } from '../../src/rehearsal/rehearse.ts';
+import { writeScenario } from '../../src/rehearsal/scenario-file.ts';
 import { forged } from '../harnesses/simulation/forged.ts';
+import { configOf, play, startedAt, story } from './support/play.ts';
 
-const startedAt = new Date('2026-01-01T00:00:00Z');
 const examples = `${import.meta.dirname}/../../examples`;
-
-function configOf(text: string): Config {
-  const { config, diagnostics } = readConfig([{ file: 'muster.yaml', text }]);
-  if (!config) throw new Error(JSON.stringify(diagnostics));
-  return config;
-}
-
-async function play(file: string, scenario = '', options: Pick<RehearsalOptions, 'cast'> = {}): Promise<Rehearsal> {
-  const config = configOf(file);
-  const read = readScenario({ file: 'scenario.yaml', text: `scenario: 1\n${scenario}` }, config);
-  if (!read.scenario) throw new Error(JSON.stringify(read.diagnostics));
-  const rehearsal = await rehearse(config, read.scenario, { host: 'n1', version: '1', startedAt, ...options });
-  expect(defectsOf(rehearsal.report.events)).toEqual([]);
-  return rehearsal;
-}
-
-/** `corosync 3s, pacemaker 3.3s, pcsd 3.3s: ready after 5.3s` */
-function story({ report }: Rehearsal): string {
-  const requests = report.services
-    .filter(({ requestedMs }) => requestedMs !== null)
-    .map(({ unit, requestedMs }) => `${unit.replace('.service', '')} ${(requestedMs ?? 0) / 1000}s`);
-  return `${requests.join(', ')}: ${report.outcome ?? ''} after ${report.durationMs / 1000}s`;
-}
 
 describe('a scenario decides what becomes of the run', () => {
   const file =
@@ -245,11 +219,6 @@ describe('a unit that fails', () => {
   });
 });
 
-test('a link-local address is met beside its link', async () => {
-  const { report } = await play('version: 1\nprerequisites: { a: { address: "fe80::1%eth1" }, b: { link: eth1 } }');
-  expect(report.outcome).toBe('ready');
-});
-
 test.each([
   ['stack: { attempts: 2, onFailure: stop }', 'services: { corosync: { dies: 1s } }'],
   ['stack: { attempts: 2, onFailure: stop }', 'cluster: { unclean: true }'],
@@ -274,13 +243,4 @@ test.each([
     ];
   };
   expect(await ending({})).toEqual(await ending({ cast: forged }));
-});
-
-test('a name that must not resolve is met when all goes well', async () => {
-  expect((await play('version: 1\nprerequisites: { a: { not: { resolve: x.example } } }')).exitCode).toBe(0);
-});
-
-test('`standby: leave` takes the node out of standby', async () => {
-  const { report } = await play('version: 1\nstack: { standby: leave }', 'cluster: { standby: true }');
-  expect([report.findings.map(({ code }) => code), report.cluster?.standby]).toEqual([['standby-left'], false]);
 });

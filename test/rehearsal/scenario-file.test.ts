@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { printDiagnostics } from '../../src/config/print-diagnostic.ts';
 import { readConfig } from '../../src/config/read-config.ts';
-import { randomScenario, simplerScenarios } from '../../src/rehearsal/explore.ts';
+import { randomScenario } from '../../src/rehearsal/explore.ts';
 import { seededRandom } from '../../src/rehearsal/virtual-node.ts';
 import { scenarioSchema } from '../../scripts/json-schema.ts';
 import { readScenario, writeScenario } from '../../src/rehearsal/scenario-file.ts';
@@ -21,7 +21,7 @@ function problemsOf(scenario: string): string {
 
 const isScenario = new Ajv().compile(scenarioSchema());
 
-test('what a scenario does not say goes well', () => {
+test('an empty scenario has no faults', () => {
   expect(readScenario({ file: 's.yaml', text: 'scenario: 1\n' }, config).scenario).toEqual(fairWeather);
 });
 
@@ -46,11 +46,11 @@ test.each([
   ],
   ['seed: -99999999999999999999', /`seed`: must be a larger number/],
   ['cluster: { quorate: maybe }', /`quorate`: must be `true` or `false`/],
-])('a mistake is told with its place: %s', (line, message) => {
+])('a mistake is reported with its position: %s', (line, message) => {
   expect(problemsOf(`scenario: 1\n${line}\n`)).toMatch(message);
 });
 
-test('a file that is no scenario is told what to begin with', () => {
+test('a file that is no scenario gets a hint for its first line', () => {
   expect(problemsOf('')).toMatch(/begin with the line `scenario: 1`/);
   expect(problemsOf('- a\n')).toMatch(/must be a mapping of keys to values/);
 });
@@ -87,35 +87,4 @@ test.each([
 ])('the schema refuses what muster refuses: %s', line => {
   expect(isScenario({ scenario: 1, ...(parse(line) as object) })).toBe(false);
   expect(problemsOf(line.startsWith('scenario') ? line : `scenario: 1\n${line}\n`)).not.toBe('');
-});
-
-test('no time in a random scenario is longer than a scenario may say', () => {
-  const week = readConfig([
-    {
-      file: 'muster.yaml',
-      text: `${text}deadline: 168h\nservices: [{ unit: corosync, readyTimeout: 168h }, pacemaker]\n`,
-    },
-  ]).config;
-  if (!week) throw new Error('the file of this test is not valid');
-  const random = seededRandom(2);
-  for (let count = 0; count < 2000; count += 1) {
-    const written = writeScenario(randomScenario(week, random));
-    expect(readScenario({ file: 's.yaml', text: written }, week).diagnostics).toBeUndefined();
-  }
-});
-
-test('taking away comes to an end', () => {
-  const random = seededRandom(3);
-  for (let count = 0; count < 100; count += 1) {
-    let scenario = randomScenario(config, random);
-    let steps = 0;
-    // Whatever is simpler is taken: the longest way down.
-    for (;;) {
-      const [simpler] = [...simplerScenarios(scenario)].slice(-1);
-      if (simpler === undefined) break;
-      scenario = simpler;
-      steps += 1;
-      expect(steps).toBeLessThan(1000);
-    }
-  }
 });

@@ -134,7 +134,7 @@ describe('a refresh', () => {
     ['it is in force', running, running, false],
     ['it is about to start', running, { job: { id: 7, type: 'start' } }, false],
     ['its unit is masked', running, { loadState: 'masked' }, false],
-  ])('puts the order in force only where it is missing: %s', async (_, pacemaker, own, isStarted) => {
+  ])('starts the stop order unit only if it is missing: %s', async (_, pacemaker, own, isStarted) => {
     const testNode = machine({ 'pacemaker.service': pacemaker, 'muster-stop-order.service': own });
     await testNode.refresh(storage);
     expect(testNode.systemd.calls.includes('start muster-stop-order.service')).toBe(isStarted);

@@ -18,7 +18,7 @@ test.each([byHand, packaged])('the starter file names the schema that comes with
   expect(starterFile(example, layout).split('\n')[0]).toBe(`# yaml-language-server: $schema=${layout.schema}`);
 });
 
-test('the boot unit begins again after a deadline and after no other exit status', () => {
+test('muster.service restarts after a deadline, and after no other exit status', () => {
   const prevented = settings('RestartPreventExitStatus').flatMap(line => line.split(' ').map(Number));
   for (const status of [1, 2, 3, 4, 75, 78, 130]) expect(prevented).toContain(status);
   expect(prevented).not.toContain(124);

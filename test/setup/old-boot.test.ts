@@ -21,7 +21,7 @@ test('names the way back after repeated installs, also in a dry run, and leaves 
   expect(node.tree.text(oldBootPath)).toBeUndefined();
 });
 
-test('knows it wherever the first install was killed', async () => {
+test('keeps the record wherever the first install was killed', async () => {
   await killedEverywhere(
     disabledNode,
     node => node.install(config()),

@@ -34,7 +34,7 @@ test('a write is pointed out only if it replaces a file of somebody else', async
   expect(await isNotable()).toBe(true);
 });
 
-test('an error that is no refusal says that the work is unfinished, and ends it', async () => {
+test('an unexpected error stops the steps, and reports the installation as unfinished', async () => {
   const steps = [{ run: () => Promise.reject(new Error('the disk is full')) }, { run: () => expect.unreachable() }];
   await expect(runSteps(steps, { dryRun: false, say: () => undefined })).rejects.toMatchObject({
     code: 'install-unfinished',

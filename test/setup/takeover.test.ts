@@ -141,7 +141,7 @@ describe.each(ways)('%s (%s), killed before each change', (_, form, verb) => {
     ]);
   });
 
-  test('the links are on the disk before the mark that asks for them', async () => {
+  test('the links are synced to disk before the marker is written', async () => {
     const node = nodeOf010(form);
     await verb(node);
     const synced = node.changes.indexOf(`sync ${unitFolder}/multi-user.target.wants/`);

@@ -169,7 +169,7 @@ test('killed at any instant of installing, the node starts as before or through 
   expect(instants).toBeGreaterThan(10);
 });
 
-test('killed while it replaces files of somebody else, it still has them to put back', async () => {
+test('restores replaced files even if the installation was killed', async () => {
   const prepare = () => {
     const node = machine();
     node.tree.put('/etc/systemd/system/muster.service', 'theirs');
@@ -188,7 +188,7 @@ test('killed while it replaces files of somebody else, it still has them to put 
   );
 });
 
-test('killed in an update, the new files are still known as its own', async () => {
+test('removes the new files even if an update was killed', async () => {
   const prepare = async () => {
     const node = machine();
     await node.install(plain);

@@ -3,7 +3,7 @@ import { Call } from '../../../src/cli/call.ts';
 import { node } from '../support/node.ts';
 import { silentConsole } from '../support/parser.ts';
 
-test('a notice says nothing that a terminal obeys, whatever it quotes', () => {
+test('a notice removes terminal escapes from the text that it quotes', () => {
   let told = '';
   const console = { ...silentConsole, err: (text: string) => void (told += text) };
   const { notice } = new Call({ console, system: node().system }, { format: 'text' });

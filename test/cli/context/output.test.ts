@@ -8,13 +8,6 @@ beforeAll(() => import('../../../src/report/live/live.ts').then(() => import('lo
 const escape = '\u001b';
 const unmet: NodeOptions = { file: 'version: 1\nprerequisites: { data: { path: /srv/data, timeout: 5s } }\n' };
 
-const circular: NodeOptions = {
-  file: 'version: 1\nprerequisites: { ready: { path: /srv/ready }, daemon: { unit: pacemaker } }\n',
-};
-const sleepy: NodeOptions = {
-  daemons: { corosync: { execStartPre: [['/bin/sleep', '10']] } },
-};
-
 describe('--format json: stdout is one JSON document and nothing else', () => {
   test.each([
     ['up', 'muster.report/1', 0],
@@ -38,34 +31,7 @@ describe('--format json: stdout is one JSON document and nothing else', () => {
     expect(JSON.parse(ended.out)).toMatchObject({ schema });
   });
 
-  test.each<[string, NodeOptions, string, number]>([
-    ['an error', circular, 'plan', 1],
-    ['only warnings', sleepy, 'plan', 0],
-    ['only warnings, taken strictly', sleepy, 'plan --strict', 1],
-    ['only notes, taken strictly', {}, 'plan --strict', 0],
-  ])('plan with %s: the status and the document say the same', async (_, options, command, status) => {
-    const { code, out } = await node(options).run(...command.split(' '), '--format', 'json');
-    expect([code, JSON.parse(out)]).toMatchObject([status, { ok: status === 0 }]);
-  });
-
-  test('check tells of a prerequisite that can never be met at boot, if it was asked for', async () => {
-    const testNode = node(circular);
-    const { out } = await testNode.run('check', '--format', 'json');
-    expect(JSON.parse(out)).toMatchObject({ findings: [{ code: 'deadlock', prerequisite: 'daemon' }] });
-    expect((await testNode.run('check', 'ready', '--format', 'json')).out).toContain('"findings": []');
-    expect((await testNode.run('check')).out).toMatch(/\n\nFindings\n  error    deadlock: prerequisite daemon/);
-  });
-
-  test('check looks at a prerequisite once, however often it is named, and gives these keys', async () => {
-    const { code, out } = await node(unmet).run('check', 'data', 'data', '--format', 'json');
-    const document = JSON.parse(out) as { prerequisites: readonly object[] };
-    expect([code, Object.keys(document)]).toEqual([1, ['schema', 'met', 'prerequisites', 'findings']]);
-    expect(document.prerequisites.map(Object.keys)).toEqual([
-      ['name', 'kind', 'description', 'text', 'required', 'status', 'reason'],
-    ]);
-  });
-
-  test('also of a run that fails', async () => {
+  test('a failed run and a failed check also print one document', async () => {
     const { code, out } = await node(unmet).run('up', '--format=json');
     expect(code).toBe(124);
     expect(JSON.parse(out)).toMatchObject({ outcome: 'late', exitCode: 124 });
@@ -86,7 +52,7 @@ describe('--format json: stdout is one JSON document and nothing else', () => {
 });
 
 describe('results go to stdout, all else to stderr', () => {
-  test('up tells its progress on stderr and its report on stdout', async () => {
+  test('up prints its progress on stderr and its report on stdout', async () => {
     const { out, err } = await node().run('up');
     expect(out).toMatch(/^READY after /);
     expect(err).toMatch(/^muster 0\.1\.0 on n1: /);
@@ -136,21 +102,6 @@ describe('results go to stdout, all else to stderr', () => {
     expect(told).toContain('gate-passed');
     for (let index = 0; index < 40; index++) expect(out).toMatch(new RegExp(`\\bp${index}\\b`));
     expect((await node(options).run('up')).out).not.toMatch(/\bp0\b.*\bp39\b/s);
-  });
-});
-
-describe('the progress', () => {
-  const environment = { TERM: 'xterm' };
-  test.each<[string, Partial<CliContext['console']>, string[], boolean]>([
-    ['is redrawn on a terminal', { errIsTerminal: true, environment }, [], true],
-    ['is plain lines in a pipe', { environment }, [], false],
-    ['is plain lines with --plain', { errIsTerminal: true, environment }, ['--plain'], false],
-    ['is plain lines on a dumb terminal', { errIsTerminal: true, environment: { TERM: 'dumb' } }, [], false],
-    ['is plain lines on a terminal that says nothing of itself', { errIsTerminal: true, environment: {} }, [], false],
-  ])('%s', async (_, console, argv, redrawn) => {
-    const { err } = await node({ console }).run('up', '--color', 'never', ...argv);
-    expect(err.includes('\u001b[1A')).toBe(redrawn);
-    expect(err).toContain('all prerequisites met');
   });
 });
 

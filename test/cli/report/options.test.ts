@@ -80,7 +80,7 @@ describe('muster report of a run that is named', () => {
     expect((await testNode.run('report', '--boot', bootId.slice(0, 8))).out).toMatch(/^READY after \S+ on n1/);
   });
 
-  test('of a folder that cannot be read says so, and who can', async () => {
+  test('reports an unreadable folder, and suggests root', async () => {
     const testNode = withRecords(threeBoots, { system: { userId: 1000 } });
     testNode.stores.fail(folder, 'EACCES: permission denied');
     expect(await testNode.run('report')).toEqual({
@@ -122,7 +122,7 @@ describe('muster report for other programs', () => {
     }
   });
 
-  test('is nothing on stdout when there is no report', async () => {
+  test('prints nothing on stdout if there is no report', async () => {
     const { code, out } = await node().run('report', '--format', 'prometheus');
     expect([code, out]).toEqual([1, '']);
   });
@@ -155,7 +155,7 @@ describe('muster report --list', () => {
     ]);
   });
 
-  test('shows a run that could not be kept, and skips what is damaged with a word', async () => {
+  test('shows a run that could not be saved, and warns of damaged records', async () => {
     const full = node();
     await full.world.host.clock.advance(60_000);
     await full.run('up');

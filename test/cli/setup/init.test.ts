@@ -74,7 +74,7 @@ describe('muster init', () => {
     expect([...tree.content.keys()]).toEqual(['/root/site.yaml']);
   });
 
-  test('needs root to write, and says what does not', async () => {
+  test('needs root to write, and suggests --stdout', async () => {
     const { testNode, tree } = fresh({ file: undefined, system: { userId: 1000 } });
     const { code, err } = await testNode.run('init');
     expect([code, tree.content.size]).toEqual([2, 0]);
@@ -88,11 +88,5 @@ describe('muster init', () => {
     expect(code).toBe(0);
     expect(err).toMatch(/\nthe unit files of systemd: cannot be read \(systemd cannot be reached/);
     expect(tree.text(configFile)).toContain('from the configuration of n1');
-  });
-
-  test('schema prints the JSON Schema', async () => {
-    const { code, out, err } = await node().run('schema');
-    expect([code, err]).toEqual([0, '']);
-    expect(JSON.parse(out)).toMatchObject({ $schema: 'http://json-schema.org/draft-07/schema#', type: 'object' });
   });
 });

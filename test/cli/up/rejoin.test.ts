@@ -1,29 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import type { SavedFinding } from '../../../src/engine/event.ts';
-import { bootId, node, type NodeOptions } from '../support/node.ts';
+import { bootId, node } from '../support/node.ts';
+import { boot, crashed, folder, guard, hold, recordOf } from '../support/crashed-node.ts';
 
-const folder = '/var/lib/muster/guard';
-const hold = 'version: 1\nrejoin: { afterUncleanShutdown: hold }\nprerequisites: { ready: { path: /srv/ready } }\n';
 const limited = 'version: 1\nrejoin: { maxUncleanBoots: 1 }\nprerequisites: { ready: { path: /srv/ready } }\n';
-const guard = {
-  name: 'muster-guard.service',
-  type: 'oneshot',
-  remainAfterExit: true,
-  unitFileState: 'enabled',
-} as const;
-const boot = { name: 'muster.service', unitFileState: 'enabled' } as const;
-
-function crashed({ mark = 'run-1\n', ...options }: NodeOptions & { readonly mark?: string } = {}) {
-  const testNode = node({ file: hold, units: [guard, boot], ...options });
-  testNode.stores.put(`${folder}/running`, mark);
-  return testNode;
-}
-
-const recordOf = (testNode: ReturnType<typeof node>) =>
-  JSON.parse(testNode.stores.text(`${folder}/record.json`) ?? 'null') as Record<string, unknown> | null;
 
 describe('muster up on a node that crashed', () => {
-  test('with hold ends 3, names the way on, and starts pcsd alone', async () => {
+  test('with hold exits with 3, says how to continue, and starts only pcsd', async () => {
     const testNode = crashed();
     const { code, out } = await testNode.run('up');
     expect(code).toBe(3);
@@ -47,7 +30,7 @@ describe('muster up on a node that crashed', () => {
     },
   );
 
-  test('nor is it where systemd holds that start back for long: the mark is of it, and of no crash', async () => {
+  test('does not take the marker of a delayed start for a crash', async () => {
     const slow = { name: 'slow.service', type: 'oneshot', initially: 'starting', timeoutStart: Infinity } as const;
     const testNode = crashed({
       units: [{ ...guard, initially: 'active' }, boot, { ...slow, starts: [{ takes: 200_000 }] }],
@@ -64,20 +47,20 @@ describe('muster up on a node that crashed', () => {
     expect(recordOf(testNode)).toBeNull();
   });
 
-  test('starts without rejoin, of which nothing is read or written', async () => {
+  test('starts without rejoin settings, and neither reads nor writes the record', async () => {
     const testNode = crashed({ file: 'version: 1\n' });
     testNode.stores.fail(folder, 'EIO');
     expect((await testNode.run('up')).code).toBe(0);
   });
 
-  test('a mark without a text, as a full disk leaves it, is a mark, and its release is its own', async () => {
+  test('an empty crash marker, as on a full disk, holds the node and can be released', async () => {
     const testNode = crashed({ mark: '' });
     expect((await testNode.run('up')).code).toBe(3);
     expect((await testNode.run('release')).code).toBe(0);
     expect((await testNode.run('up')).code).toBe(0);
   });
 
-  test('both marks: the crash came between the two writes, and counts', async () => {
+  test('a crash between the writes of the two markers counts', async () => {
     const testNode = crashed();
     testNode.stores.put(`${folder}/clean`, 'run-0\n');
     expect((await testNode.run('up')).code).toBe(3);
@@ -87,7 +70,7 @@ describe('muster up on a node that crashed', () => {
     expect((await crashed().run('up', '--user')).code).toBe(0);
   });
 
-  test('at boot the console is told, by hand it is not', async () => {
+  test('writes to the system console only at boot', async () => {
     const lines: string[] = [];
     const tellConsole = (line: string) => Promise.resolve(void lines.push(line));
     await crashed({ system: { tellConsole } }).run('up');
@@ -97,7 +80,7 @@ describe('muster up on a node that crashed', () => {
     expect(lines.join('\n')).toMatch(/^muster: held: [^]*\nthen:\n +muster release\n/);
   });
 
-  test('a stack that runs is nothing to judge', async () => {
+  test('does not hold a node whose cluster already runs', async () => {
     const active = { initially: 'active' } as const;
     const testNode = crashed({ daemons: { corosync: active, pacemaker: active, pcsd: active } });
     expect((await testNode.run('up')).code).toBe(0);
@@ -164,7 +147,7 @@ describe('what cannot be read or written', () => {
 });
 
 describe('the record', () => {
-  test('says that a run waits while one does, and no more once it has ended', async () => {
+  test('shows a waiting run only until that run has ended', async () => {
     const testNode = node({ file: limited.replace('/srv/ready', '/srv/data'), units: [guard, boot] });
     const running = await testNode.begin('up');
     await testNode.world.host.clock.advance(3000);
@@ -174,7 +157,7 @@ describe('the record', () => {
     expect(recordOf(testNode)).toMatchObject({ waiting: null, unclean: [] });
   });
 
-  test('of a run that was interrupted does not either', async () => {
+  test('shows no waiting run after an interruption', async () => {
     const testNode = node({ file: limited.replace('/srv/ready', '/srv/data'), units: [guard, boot] });
     testNode.world.host.clock.schedule(1000, () => testNode.world.signal('SIGTERM'));
     expect((await testNode.run('up')).code).toBe(143);
@@ -202,7 +185,7 @@ describe('a corosync that runs without its guard', () => {
   test.each([
     ['with hold as an error', hold, 'error'],
     ['else as a warning', limited, 'warning'],
-  ])('is told %s when it cannot', async (_, file, severity) => {
+  ])('is reported as %s if the guard cannot start', async (_, file, severity) => {
     const testNode = node({
       file,
       units: [{ ...guard, starts: [{ ends: { exitStatus: 1 } }] }, boot],
@@ -214,7 +197,7 @@ describe('a corosync that runs without its guard', () => {
     expect(findings).toContainEqual(expect.objectContaining({ code: 'guard-failed', severity }));
   });
 
-  test('is told why, when its unit does not come to its end', async () => {
+  test('is reported if the start of the guard hangs', async () => {
     const hangs = { ...guard, timeoutStart: Infinity, starts: [{ ends: 'never' }] } as const;
     const testNode = node({ units: [hangs, boot], daemons: running });
     const { code, out } = await testNode.run('up', '-v');
@@ -223,7 +206,7 @@ describe('a corosync that runs without its guard', () => {
     expect(testNode.world.host.clock.now()).toBeLessThan(60_000);
   });
 
-  test('is told why, when the folder of its mark cannot be read or hangs', async () => {
+  test('is reported if the folder of the marker is unreadable or hangs', async () => {
     const units = [{ ...guard, initially: 'active' } as const, boot];
     const broken = node({ units, daemons: running });
     broken.stores.fail(folder, 'EIO: i/o error');
@@ -239,7 +222,7 @@ describe('a corosync that runs without its guard', () => {
     ]);
   });
 
-  test('whose mark is gone is told as well', async () => {
+  test('is reported if the marker is missing', async () => {
     const testNode = node({ units: [{ ...guard, initially: 'active' }, boot], daemons: running });
     expect((await testNode.run('up', '-v')).out.replace(/\s+/g, ' ')).toContain(`its record in ${folder} is missing`);
     testNode.stores.put(`${folder}/running`, 'run-1\n');
@@ -252,84 +235,5 @@ describe('a corosync that runs without its guard', () => {
       expect((await testNode.run('up', '-v')).out).not.toContain('guard');
       expect(testNode.requests()).toEqual([]);
     }
-  });
-});
-
-describe('muster release', () => {
-  test('notes it, tells the journal who did so, and starts the boot unit', async () => {
-    const testNode = crashed({ console: { environment: { SUDO_USER: 'anna' } } });
-    const text = 'anna released n1 (muster release), so it may rejoin the cluster';
-    // Anything else that it runs is not installed, and told.
-    testNode.world.host.commands.answer(['systemd-cat', '--identifier=muster', '--priority=notice', 'echo', text], {
-      exitCode: 0,
-    });
-    await testNode.run('up');
-    const { code, out, err } = await testNode.run('release');
-    expect([code, err]).toEqual([0, '']);
-    expect(out).toBe('released; muster.service is starting; see: muster status\n');
-    expect(testNode.requests().at(-1)).toBe('start muster');
-    expect(recordOf(testNode)).toMatchObject({ released: 'run-1', unclean: [] });
-  });
-
-  test('starts a boot unit anew that has ended well since', async () => {
-    const testNode = crashed({ units: [guard, { ...boot, initially: 'active' }] });
-    expect((await testNode.run('release')).code).toBe(0);
-    expect(testNode.requests()).toEqual(['stop muster', 'start muster']);
-  });
-
-  test.each([
-    ['a node that is not held', {}, undefined, 'nothing to release, because this node is not held'],
-    ['a stack that runs', { daemons: { corosync: { initially: 'active' as const } } }, 'x', 'the cluster is running'],
-  ])('of %s says so and changes nothing', async (_, options, mark, text) => {
-    const testNode = node({ file: hold, units: [guard, boot], ...options });
-    if (mark !== undefined) testNode.stores.put(`${folder}/running`, mark);
-    const { code, out } = await testNode.run('release');
-    expect([code, testNode.requests(), recordOf(testNode)]).toEqual([0, [], null]);
-    expect(out).toContain(text);
-  });
-
-  test('as JSON', async () => {
-    const { out } = await crashed().run('release', '--once', '--format', 'json');
-    expect(JSON.parse(out)).toEqual({
-      schema: 'muster.release/1',
-      released: true,
-      detail: 'released for this start; muster.service is starting; see: muster status',
-    });
-  });
-
-  test('that cannot be written down releases nothing', async () => {
-    const failing = crashed({
-      own: () => ({ write: () => Promise.reject(new Error('EROFS: read-only file system')) }),
-    });
-    const { code, err } = await failing.run('release');
-    expect([code, failing.requests()]).toEqual([1, []]);
-    expect(err).toContain(
-      'muster: release-unwritable: this node is still held, because /var/lib/muster/guard cannot be written: EROFS',
-    );
-  });
-
-  test('without the boot unit says how to start', async () => {
-    const testNode = crashed({ units: [guard] });
-    const { code, err } = await testNode.run('release');
-    expect([code, err]).toEqual([1, expect.stringContaining('muster install')]);
-    expect(err).toContain('start it with: muster up');
-    expect(err).toMatch(
-      /^muster: release-untold: .*\nmuster: released-not-started: released, but muster\.service was not started: /,
-    );
-    expect((await testNode.run('up')).code).toBe(0);
-  });
-
-  test.each([
-    ['needs root', { userId: 1000 }, [], 'run it as root'],
-    ['has no --user', {}, ['--user'], 'leave out --user'],
-  ])('%s', async (_, system, more, text) => {
-    const { code, err } = await crashed({ system }).run('release', ...more);
-    expect([code, err]).toEqual([2, expect.stringContaining(text)]);
-  });
-
-  test('waits for no other run, and says that there is one', async () => {
-    const testNode = crashed();
-    testNode.locks.set('/run/muster/lock', '');
-    expect((await testNode.run('release')).code).toBe(75);
   });
 });

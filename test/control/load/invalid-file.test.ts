@@ -39,7 +39,7 @@ const verbs = ['up', 'up --dry-run', 'check', 'plan', 'install'] as const;
 describe.each(verbs)('muster %s', command => {
   const argv = command.split(' ');
 
-  test.each(invalid)('tells of %s with its place, and touches nothing', async (_, text, problems) => {
+  test.each(invalid)('reports %s with its position, and changes nothing', async (_, text, problems) => {
     const testNode = node({ file: text });
     const before = testNode.locks.size;
     const { code, out, err } = await testNode.run(...argv);
@@ -67,7 +67,7 @@ test.each(verbs.filter(verb => verb !== 'install'))(
   },
 );
 
-test('a file named on the command line is read from where one stands, and alone', async () => {
+test('--config is relative to the working directory, and reads no fragments', async () => {
   const testNode = node({ file: 'not: valid\n' });
   testNode.world.host.files.put('/root/other.yaml', { text: 'version: 1\n' });
   expect(await testNode.run('check', '-c', 'other.yaml')).toMatchObject({ code: 0, err: '' });
@@ -78,7 +78,7 @@ test('a file named on the command line is read from where one stands, and alone'
   ]);
 });
 
-test('a drop-in with a mistake is named, beside the problems of the main file', async () => {
+test('a fragment with a mistake is named, beside the problems of the main file', async () => {
   const testNode = node({ file: 'version: 1\nservice: []\n' });
   testNode.world.host.files.put('/etc/muster/muster.d/10-san.yaml', {
     text: 'prerequisites: { san: { tcp: 3260 } }\n',
@@ -89,7 +89,7 @@ test('a drop-in with a mistake is named, beside the problems of the main file', 
   expect(err).toMatch(/^\/etc\/muster\/muster\.d\/10-san\.yaml:1:30: /m);
 });
 
-test('root obeys no file that others can write', async () => {
+test('root refuses a file that others can write', async () => {
   const testNode = node({ file: undefined });
   testNode.world.host.files.put(configFile, { text: 'version: 1\n', mode: 0o666 });
   const { code, err } = await testNode.run('up');

@@ -49,7 +49,7 @@ test('a valid file that was used is kept for root alone, and serves a boot that 
   expect((await byHand('status')).out).toMatch(/file: +1 problem: [^]*muster check/);
 });
 
-test('by hand a file with a typo does not run, whatever is kept', async () => {
+test('a manual run refuses an invalid file even if a valid copy is saved', async () => {
   const { files, byHand } = machine();
   await byHand('up');
   files.put(configFile, { text: typo });
@@ -69,7 +69,7 @@ test.each([
   expect(await boot()).toMatchObject({ code: 78 });
 });
 
-test('a drop-in that was deleted does not come back', async () => {
+test('a deleted fragment does not come back', async () => {
   const { files, testNode, boot, byHand } = machine();
   files.put(dropIn, { text: 'prerequisites: { old: { path: /srv/gone } }\n' });
   files.put('/srv/gone');
@@ -81,7 +81,7 @@ test('a drop-in that was deleted does not come back', async () => {
   expect(testNode.locks.size).toBe(0);
 });
 
-test('a boot whose file was deleted uses the last valid one, with the drop-ins that went with it', async () => {
+test('a boot whose file was deleted uses the last valid one, with its fragments', async () => {
   const { files, told, boot, byHand } = machine();
   files.put(dropIn, { text: 'prerequisites: { more: { path: /srv/ready } }\n' });
   await byHand('up');
@@ -100,7 +100,7 @@ test('a boot whose file was deleted ends with 78 if nothing was kept', async () 
   expect((await boot()).code).toBe(78);
 });
 
-test('no run fails where it cannot be kept', async () => {
+test('a run succeeds even if the copy cannot be saved', async () => {
   const tree = { ...memoryTree(), write: () => Promise.reject(new Error('ENOSPC')) };
   expect(await node({ file: oneFile, tree }).run('up')).toMatchObject({ code: 0 });
 });

@@ -110,7 +110,7 @@ describe('an invalid file that others cannot read', () => {
     }
   });
 
-  test('has its place and code told, and where to see more', async () => {
+  test('is reported with position and code, and with the command that shows more', async () => {
     const { put, run, everything } = watchedNode();
     put(fileWith('a: { command: "mytool ZQXzqx" }'));
     const problem = `${configFile}:4:17: bad-value: a value is not allowed here`;

@@ -71,7 +71,7 @@ the run continues, and the node will count as partly ready; now: waiting for san
     expect(out.replace(/\s+/g, ' ')).toContain('muster skip was run by alice (sudo)');
   });
 
-  test('of all that is waited for starts the services', async () => {
+  test('starts the services once all unmet prerequisites are skipped', async () => {
     const { testNode, run } = await waitingNode();
     expect((await testNode.run('skip', 'san', 'data')).out).toMatch(
       /^skipped data, .*\nskipped san, which is optional\n/,
@@ -79,7 +79,7 @@ the run continues, and the node will count as partly ready; now: waiting for san
     expect((await run.end()).out).toMatch(/on request: data, san$/m);
   });
 
-  test('of what was lost before corosync is tried again ends the wait for it', async () => {
+  test('ends the wait for a prerequisite that was lost before a retry of corosync', async () => {
     const testNode = node({
       file: waiting,
       daemons: { corosync: { starts: [{ takes: 500, ends: { exitStatus: 1 } }, { takes: 500 }] } },
@@ -143,7 +143,7 @@ the run continues, and the node will count as partly ready; now: waiting for san
     });
   });
 
-  test('a run that does not answer is not waited for for long', async () => {
+  test('times out if the run does not react', async () => {
     const { testNode } = await waitingNode();
     const mute = node({ own: () => ({ ...testNode.stores.files, write: () => Promise.resolve() }) });
     mute.world.host.files.put('/proc/401/cmdline', { text: 'muster' });
@@ -155,7 +155,7 @@ the run continues, and the node will count as partly ready; now: waiting for san
     expect(mute.world.host.clock.now()).toBeLessThan(6000);
   });
 
-  test('a request to an earlier run is gone, and one for another run is nobody’s', async () => {
+  test('requests for an earlier or another run have no effect', async () => {
     const testNode = node({ file: waiting });
     const startedAt = '2025-01-01T00:00:00.000Z';
     testNode.stores.put(skipFile, writeSkips({ pid: 401, startedAt }, [{ name: 'data', by: 'root' }]));
@@ -203,7 +203,7 @@ describe('SIGHUP at boot', () => {
     expect(out).toMatch(/skipped .* data +no longer in the file; last seen:\n/);
   });
 
-  test('tells all that is wrong with an invalid one, and goes on', async () => {
+  test('reports all problems of an invalid file, and continues', async () => {
     const { testNode, write, hangUp } = bootNode();
     const run = await testNode.begin('up');
     await testNode.world.host.clock.advance(3000);
@@ -219,7 +219,7 @@ describe('SIGHUP at boot', () => {
   });
 });
 
-test('SIGHUP of a run by hand is a lost terminal', async () => {
+test('SIGHUP ends a manual run', async () => {
   let hasHangup: boolean | undefined;
   const stopOnSignals = (_: unknown, onHangup?: () => void) => void (hasHangup = onHangup !== undefined);
   await node({ system: { stopOnSignals } }).run('up');

@@ -21,7 +21,7 @@ function waiting(options: NodeOptions = {}): CliNode {
 const ofBootUnit = (testNode: CliNode) => testNode.requests().filter(request => request.endsWith('muster'));
 
 describe('while muster.service waits', () => {
-  test('muster up goes first: the boot unit begins anew, to wait for its end', async () => {
+  test('muster up takes the lock, and restarts muster.service to wait for it', async () => {
     const testNode = waiting();
     const { code, err } = await testNode.run('up');
     expect([code, ofBootUnit(testNode)]).toEqual([0, ['stop muster', 'start muster']]);
@@ -37,7 +37,7 @@ describe('while muster.service waits', () => {
     expect(err).toContain('boot-run-ended: muster.service has stopped waiting');
   });
 
-  test('muster down ends it, too, when the next attempt is to begin in a moment', async () => {
+  test('muster down also cancels a pending restart of muster.service', async () => {
     const testNode = node({ units: [waits] });
     expect([(await testNode.run('down')).code, ofBootUnit(testNode)]).toEqual([0, ['stop muster']]);
     expect(await testNode.run('down')).toMatchObject({
@@ -46,7 +46,7 @@ describe('while muster.service waits', () => {
     });
   });
 
-  test('a start by hand that fails ends the wait: what has failed is not tried again by itself', async () => {
+  test('a failed manual start ends the retries of muster.service', async () => {
     const testNode = waiting({ daemons: { pacemaker: { starts: [{ ends: { exitStatus: 100 } }] } } });
     expect((await testNode.run('up')).code).toBe(1);
     expect(ofBootUnit(testNode)).toEqual(['stop muster', 'start muster', 'stop muster']);
@@ -64,7 +64,7 @@ describe('the start job of muster.service', () => {
   test.each([
     ['starting', ['cancel']],
     ['running', []],
-  ])('in a later attempt, with a systemd that is %s', async (state, comes) => {
+  ])('in a later invocation, with a systemd that is %s', async (state, comes) => {
     const identity = () => ({ host: 'n1', bootId, trigger: 'boot', pid: 301, version: '0.1.0' }) as const;
     const testNode = node({
       units: [waits],

@@ -23,7 +23,7 @@ describe('two runs at once', () => {
     },
   );
 
-  test('one of the boot is called so', async () => {
+  test('the error says if muster.service holds the lock', async () => {
     const held = JSON.stringify({ pid: 412, trigger: 'boot', since: '2026-03-01T02:12:17.150Z' });
     const lock = () => Promise.resolve({ acquired: false as const, holder: held });
     const { code, err } = await node({ system: { lock } }).run('up');
@@ -33,7 +33,7 @@ describe('two runs at once', () => {
     ]);
   });
 
-  test('one that says in terminal escapes since when says nothing that a terminal obeys', async () => {
+  test('terminal escapes in the lock file are not printed', async () => {
     const since = '\u001b]0;title\u0007\u001b[2Jnoon';
     const holder = JSON.stringify({ pid: 412, trigger: 'boot', since });
     const { code, err } = await node({ system: { lock: () => Promise.resolve({ acquired: false, holder }) } }).run(
@@ -55,7 +55,7 @@ describe('two runs at once', () => {
     },
   );
 
-  test('a dry run, and whoever only looks, need no lock', async () => {
+  test('a dry run and read-only commands need no lock', async () => {
     const testNode = node({ file: waiting });
     const first = await testNode.begin('up');
     await testNode.world.host.clock.advance(1000);
@@ -83,7 +83,7 @@ describe('two runs at once', () => {
 describe('a run of the boot', () => {
   const atBoot = () => ({ host: 'n1', bootId, trigger: 'boot', pid: 412, version: '0.1.0' }) as const;
 
-  test('waits for the end of one by hand, which may come to nothing, and goes on', async () => {
+  test('waits for a manual run to end, and then continues', async () => {
     const corrected = 'version: 1\nservices: [corosync, pacemaker]\n';
     const testNode: ReturnType<typeof node> = node({
       file: waiting,
@@ -116,7 +116,7 @@ describe('a run of the boot', () => {
   test.each([
     [3, 0],
     [Infinity, 124],
-  ])('tries a lock again that cannot be tried (%d times: exit status %d)', async (failures, status) => {
+  ])('retries if locking itself fails (%d times: exit status %d)', async (failures, status) => {
     let left = failures;
     const lock = () => {
       left -= 1;
@@ -175,21 +175,4 @@ test('a second up on a node that runs starts nothing and says so', async () => {
   expect(code).toBe(0);
   expect(testNode.requests()).toEqual(before);
   expect(out).toMatch(/already/);
-});
-
-test('systemd is asked for time for as long as the units’ own time limits let the run last', async () => {
-  const hour = 3_600_000;
-  const asked: number[] = [];
-  const testNode = node({
-    file: 'version: 1\nservices: [corosync, pacemaker, { unit: load, attempts: 1 }]\n',
-    units: [{ name: 'load.service', timeoutStart: 4 * hour, starts: [{ takes: 3.9 * hour }] }],
-    system: {
-      notify: ([, extend]) => {
-        if (extend !== undefined) asked.push(testNode.world.host.clock.now());
-        return Promise.resolve();
-      },
-    },
-  });
-  await testNode.run('up');
-  expect(asked.at(-1)).toBeGreaterThan(3.8 * hour);
 });

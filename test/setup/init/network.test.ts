@@ -10,7 +10,7 @@ describe('what a node can work without', () => {
     [undefined, '10s'],
     ['8s', '4s'],
     ['2min', '10s'],
-  ])('is worth less than a dc-deadtime of %s', async (time, timeout) => {
+  ])('gets a timeout below a dc-deadtime of %s', async (time, timeout) => {
     const resources =
       primitive('bmc', 'stonith:fence_ipmilan', { ip: '10.9.0.52' }) + ocf('ip', 'IPaddr2', { nic: 'eth1' });
     const files = { [cibPath]: cib(resources, time ? { 'dc-deadtime': time } : {}) };

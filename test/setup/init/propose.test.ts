@@ -27,7 +27,7 @@ describe.each(Object.entries(sites))('on a node of the site %s', (name, site) =>
     expect([schema(parse(text)), schema.errors]).toEqual([true, null]);
   });
 
-  it('names nothing that only the cluster brings', async () => {
+  it('proposes nothing that the cluster itself provides', async () => {
     const evidence = await look(site);
     const provided = evidence.cib ? clusterProvides(evidence.cib) : [];
     const { config } = readConfig([{ file: 'muster.yaml', text: propose(evidence, byHand.schema).text }]);
@@ -110,7 +110,7 @@ it('waits for no server at an address that the cluster itself brings up', async 
   expect(text).toContain('/srv/export is left out, because Pacemaker runs its server.');
 });
 
-describe('on a node that lets itself be seen only in part', () => {
+describe('on a node whose configuration is only partly readable', () => {
   const site = sites['iscsi-lvm']!;
   const denied = () => Promise.reject(new Error('EACCES: permission denied'));
   const silentSystemd = {
@@ -152,7 +152,7 @@ describe('on a node that lets itself be seen only in part', () => {
       '/etc/systemd/system/corosync.service.d/wait.conf',
       '[Service\nExecStartPre=\nExecStartPre=/bin/sleep "\u001b[2J\n',
     ],
-  ])('bears a broken %s', async (path, text) => {
+  ])('tolerates a broken %s', async (path, text) => {
     const starter = propose(await look({ ...site, files: { ...site.files, [path]: text } }), byHand.schema);
     expect(readConfig([{ file: 'muster.yaml', text: starter.text }]).diagnostics).toBeUndefined();
     expect(starter.text).not.toMatch(/[\u0000-\u0008\u001b]/);

@@ -43,7 +43,7 @@ describe('a section with more than twelve entries', () => {
     ocf(`fs${n}`, 'Filesystem', { device: `nas${n}:/x`, directory: `/x${n}`, fstype: 'nfs' });
   const onLun = (n: number): string => onDevice(`/dev/mapper/lun${n}`, `lun${n}`);
 
-  it('is not one with twelve', async () => {
+  it('stays unchanged with exactly twelve', async () => {
     expect((await written(many(12, onLun))).optional).toHaveLength(12);
   });
 

@@ -8,7 +8,7 @@ const automatic = 'node.startup = automatic\n';
 describe('the storage of a resource', () => {
   const resources = onDevice(lun) + ocf('web', 'Filesystem', { device: 'nas:/web', directory: '/web', fstype: 'nfs' });
 
-  it('is worth five minutes, and init names the other choice', async () => {
+  it('gets a timeout of five minutes, and init names --require-storage', async () => {
     const { required, optional, choice } = await written(resources);
     expect(required).toEqual([]);
     expect(optional).toMatchObject([
@@ -73,7 +73,7 @@ describe('shared disks', () => {
     },
   );
 
-  it('logs in to nothing where the boot does not', async () => {
+  it('proposes no iSCSI login if the boot does none', async () => {
     expect((await written(onLun, { files: targets })).text).not.toContain('iscsi');
   });
 

@@ -112,7 +112,7 @@ describe('a drop-in of pacemaker', () => {
   it.each([
     ['a unit', 'After=on.service', primitive('on', 'systemd:on')],
     ['a device', 'After=dev-vg-data.device', ocf('vg', 'LVM-activate', { vgname: 'vg' })],
-  ])('asks in vain for %s that a resource provides', async (_, lines, resource) => {
+  ])('gets no prerequisite for %s that a resource provides', async (_, lines, resource) => {
     expect(await withLines(lines, resource + ocf('other', 'Dummy'))).toMatchObject(nothing);
   });
 

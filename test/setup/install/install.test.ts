@@ -205,20 +205,20 @@ describe('a node that would not start its cluster any more is left as it is', ()
     expect([node.enabledUnits(), node.disk()]).toEqual(before);
   });
 
-  test('but one without pcsd is installed, because the cluster starts without it', async () => {
+  test('a node without pcsd is installed, because the cluster starts without it', async () => {
     const node = machine({ 'pcsd.service': { loadState: 'not-found', unitFileState: '' } });
     await node.install(plain);
     expect(nextBoot(node)).toBe('through muster');
   });
 
-  test('but one that only loses a minute to an optional prerequisite is installed', async () => {
+  test('a node that an optional prerequisite only delays is installed', async () => {
     const node = machine(late);
     await node.install(config('prerequisites: { late: { unit: late, required: false, timeout: 1min } }'));
     expect(node.enabledUnits()).toEqual(installed);
   });
 });
 
-test('before pacemaker is there, install says when to run it again, and then heeds pcs cluster disable', async () => {
+test('without pacemaker, install says when to run it again, and later respects pcs cluster disable', async () => {
   const off = { loadState: 'not-found', unitFileState: '', wantedBy: [] } as const;
   const none = { ...off, loadState: 'loaded', unitFileState: 'disabled' } as const;
   const node = machine({ 'pacemaker.service': off, 'corosync.service': none, 'pcsd.service': none });
@@ -287,7 +287,7 @@ test('a service that the file does not list any more stays enabled, and no longe
   expect(node.enabledUnits()).toContain('site.service');
 });
 
-test('a timer that a target of the boot pulls in without being enabled is not remembered, and said to be left', async () => {
+test('a timer that a target pulls in is reported as left over, and is not recorded', async () => {
   const node = machine({
     'shipped.timer': { triggers: ['corosync.service'] },
     'multi-user.target': { wants: ['shipped.timer'] },
@@ -319,7 +319,7 @@ test('a record that cannot be read is not overwritten', async () => {
   expect(node.enabledUnits()).toEqual(distribution);
 });
 
-test('run from its source there is no program to install', async () => {
+test('refuses to install if muster runs from its source', async () => {
   const node = machine();
   node.tree.content.delete('/opt/muster/muster.mjs');
   await expect(node.install(plain)).rejects.toMatchObject({ code: 'program-gone' });

@@ -26,7 +26,7 @@ test('the program of a package copies neither itself nor its units', async () =>
   expect(await node.install(storage)).toEqual(['nothing to do, because muster is installed']);
 });
 
-test('what it did is taken back, and the files of the package stay', async () => {
+test('uninstall undoes the changes, and keeps the files of the package', async () => {
   const node = packagedMachine();
   const before = node.disk();
   await node.install(storage);
@@ -53,7 +53,7 @@ test('a node without a file gets a starter file that names the schema of the pac
   );
 });
 
-test('one that was installed by hand goes: its units first, and what was enabled before muster stays known', async () => {
+test('removes a manual installation, units first, and keeps the record of enabled units', async () => {
   const node = machine({ 'pacemaker.timer': { unitFileState: 'enabled', triggers: ['pacemaker.service'] } });
   await node.install(storage);
   node.usePackage();
@@ -77,7 +77,7 @@ test('one that was installed by hand goes: its units first, and what was enabled
   expect(await node.install(storage)).toEqual(['nothing to do, because muster is installed']);
 });
 
-test('killed at any instant of that, the node starts through one of the two, and a second run ends the work', async () => {
+test('an interrupted switch to the package leaves a node that starts, and a second run completes it', async () => {
   for (let instant = 0, killed = true; killed; instant++) {
     const node = machine();
     await node.install(storage);
@@ -106,7 +106,7 @@ test('units of the package that somebody has made his own with systemctl edit --
   expect(node.tree.text('/etc/systemd/system/muster-guard.service')).toMatch(/# ours\n$/);
 });
 
-test('a unit by hand that was changed would hide that of the package: told, and nothing is changed', async () => {
+test('refuses if an edited unit of a manual installation would hide that of the package', async () => {
   const node = machine();
   await node.install(plain);
   node.tree.put(unitByHand, '[Service]\nExecStart=/usr/local/sbin/muster up\nNice=5\n');

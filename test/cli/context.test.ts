@@ -1,0 +1,15 @@
+import { expect, test, vi } from 'vitest';
+import { withConsole } from '../../src/cli/context.ts';
+import { silentConsole } from './support/parser.ts';
+
+test('replaces a console function without touching the machine', () => {
+  const err = vi.fn();
+  const context = {
+    console: silentConsole,
+    get system(): never {
+      throw new Error('the machine was touched');
+    },
+  };
+  withConsole(context, { err }).console.err('text');
+  expect(err).toHaveBeenCalledWith('text');
+});

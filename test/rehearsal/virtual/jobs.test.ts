@@ -1,0 +1,18 @@
+import { expect, test } from 'vitest';
+import { VirtualManager } from '../../../src/rehearsal/virtual/jobs.ts';
+import { createVirtualClock } from '../../../src/rehearsal/virtual/clock.ts';
+
+test('a failed start fails the job of a unit that requires it', async () => {
+  const clock = createVirtualClock(new Date(0));
+  const manager = new VirtualManager(clock);
+  const units = [
+    { name: 'a.service', starts: [{ ends: { exitStatus: 1 } }] },
+    { name: 'b.service', requires: ['a.service'], after: ['a.service'] },
+  ];
+  for (const unit of units) manager.units.set(unit.name, manager.create(unit));
+  const results: string[] = [];
+  manager.on('removed', (_, result) => results.push(result));
+  manager.request('start', manager.known('b.service'));
+  await clock.goOn(() => false);
+  expect(results).toEqual(['failed', 'dependency']);
+});

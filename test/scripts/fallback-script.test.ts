@@ -1,0 +1,8 @@
+import { expect, test } from 'vitest';
+import { fallbackScript } from '../../scripts/fallback-script.ts';
+
+test('the joined script begins with its interpreter, and sources no part', () => {
+  const script = fallbackScript();
+  expect(script).toMatch(/^#!\/bin\/sh/);
+  expect(script).not.toMatch(/^\s*\. \.\//m);
+});
