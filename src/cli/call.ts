@@ -133,9 +133,9 @@ export class Call<Options = object> implements CliContext, Observer {
   }
 
   /**
-   * Runs `work` with access to the machine (files, clock, systemd and so on), and then disconnects from systemd. `loading`
-   * is the pending read of muster.yaml. If both that read and the connection fail, the user sees the error about
-   * muster.yaml.
+   * Runs `work` with access to the machine (files, clock, systemd and so on), and then disconnects from systemd.
+   * `loading` is the pending read of muster.yaml. If both that read and the connection fail, the user sees the error
+   * about muster.yaml.
    */
   withPorts<T>(work: (ports: Ports) => Promise<T>, loading?: Promise<unknown>): Promise<T> {
     return this.#withConnection(

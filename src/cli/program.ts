@@ -64,8 +64,8 @@ export async function runCli(argv: readonly string[], processContext: CliContext
 }
 
 /**
- * Parses the command line and runs its subcommand. If `userErrorStatus` is given, it is the exit status for every UserError,
- * such as a wrong option, instead of that error's own status.
+ * Parses the command line and runs its subcommand. If `userErrorStatus` is given, it is the exit status for every
+ * UserError, such as a wrong option, instead of that error's own status.
  */
 async function runVerb(
   argv: readonly string[],

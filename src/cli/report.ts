@@ -32,14 +32,13 @@ import { misplaced, wrongValue } from './usage-errors.ts';
 import type { Call } from './call.ts';
 import type { VerbOptions } from './verbs.ts';
 
-/**
- * `--compare` takes a boot or `all`; without a value it is true,
- * which means the previous boot.
- */
-type ReportContext = Call<VerbOptions<'report'>>;
+type ReportContext = Pick<
+  Call<VerbOptions<'report'>>,
+  'options' | 'host' | 'console' | 'history' | 'style' | 'notice' | 'print'
+>;
 
 /** Shows one run, lists all kept runs, or compares one with others. */
-export async function runReportCommand(context: ReportContext): Promise<number> {
+export async function runReportCommand(context: Call<VerbOptions<'report'>>): Promise<number> {
   expectCompatibleOptions(context.options);
 
   const live = await readLiveRun(context);
@@ -81,7 +80,10 @@ function showSavedRuns(context: ReportContext, boots: Boots): void {
   }
 }
 
-/** People compare whole boots, unless they name a run. The JSON compares runs, and has the whole boots beside that. */
+/**
+ * People compare whole boots, unless they name a run. The JSON compares runs, and has the whole boots beside that.
+ * `against` is a boot, `all`, or true for the previous boot.
+ */
 function showComparison(context: ReportContext, boots: Boots, boot: KeptBoot, against: string | true): void {
   const { run } = context.options;
   const ofRuns = () => comparisonOf(boots, boot, run, against);

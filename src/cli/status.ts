@@ -11,11 +11,12 @@ import { misplaced } from './usage-errors.ts';
 import type { Call } from './call.ts';
 import { watchStatus } from './watch-status.ts';
 import type { VerbOptions } from './verbs.ts';
+import type { Observer } from '../status/observer.ts';
 
-type StatusContext = Call<VerbOptions<'status'>>;
+type StatusContext = Observer & Pick<Call<VerbOptions<'status'>>, 'options' | 'print' | 'error'>;
 
 /** Shows the current or last run and the services, or all nodes of the cluster. Without root it may see less. */
-export async function runStatusCommand(context: StatusContext): Promise<number> {
+export async function runStatusCommand(context: Call<VerbOptions<'status'>>): Promise<number> {
   const { cluster, watch } = context.options;
   expectCompatibleOptions(context.options);
 
@@ -56,7 +57,7 @@ async function showNode(context: StatusContext, signal: AbortSignal): Promise<nu
 }
 
 /** Shows all nodes of the cluster as pacemaker on this node knows them. Fails if pacemaker does not answer here. */
-async function showCluster(context: Call, signal: AbortSignal): Promise<number> {
+async function showCluster(context: StatusContext, signal: AbortSignal): Promise<number> {
   if (context.options.user) throw misplaced('--user', '--cluster is about the cluster of the system');
 
   const cluster = await inspectCluster(context, signal);

@@ -38,7 +38,8 @@ function bringNodeUp(context: UpContext): Promise<number> {
 
   return context.withPorts(async ports => {
     let file = await loading;
-    if (!dryRun && (await endIfDisabled(context, file.config, ports))) return exitCodeOf('interrupted', 'SIGTERM');
+    const isDisabled = !dryRun && (await endIfDisabled(context, file.config, ports));
+    if (isDisabled) return exitCodeOf('interrupted', 'SIGTERM');
     await refuseWithAbandonedLockspace(context);
 
     using lock = dryRun ? undefined : await lockForRun(context, ports);

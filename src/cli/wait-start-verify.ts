@@ -1,6 +1,6 @@
 /**
- * Connects a run to this process: to its signals and its heartbeat, to skip requests and changes of the file, and to the
- * progress display. The steps of the run are in src/engine/run.ts.
+ * Connects a run to this process: to its signals and its heartbeat, to skip requests and changes of the file, and to
+ * the progress display. The steps of the run are in src/engine/run.ts.
  */
 import { readPreviousRun } from '../control/attempts.ts';
 import { giveLastSign, signsOfLife } from '../control/boot-run.ts';
@@ -98,8 +98,8 @@ export async function waitStartAndVerify(
 }
 
 /**
- * Outside muster.service, SIGHUP means a closed terminal, and ends the run. `muster up --recover` ignores it, because it
- * must still start the services that it has stopped.
+ * Outside muster.service, SIGHUP means a closed terminal, and ends the run. `muster up --recover` ignores it, because
+ * it must still start the services that it has stopped.
  */
 function chooseManualHangupHandler(isRecovering: boolean): (() => void) | undefined {
   const ignoreHangup = () => undefined;

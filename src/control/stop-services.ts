@@ -30,10 +30,7 @@ export function endInterrupted(context: Pick<Call, 'error'>, error: unknown, com
   return exitCodeOf('interrupted', error.cause);
 }
 
-/**
- * Prints each reason why a stop would harm the cluster, with its remedy. `heading` is the heading, and `closingLines` are closing
- * lines.
- */
+/** Prints each reason why a stop would harm the cluster, with its remedy. */
 export function printObjections(
   context: Pick<Call, 'complain' | 'errStyle'>,
   heading: string,

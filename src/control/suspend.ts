@@ -6,8 +6,8 @@ import { labelled } from '../messages/catalogue.ts';
 import type { Call } from '../cli/call.ts';
 
 /**
- * Ignores Ctrl-Z until the returned function is called. The first Ctrl-Z prints a notice, in which `untilText` says how long
- * this lasts. A suspended muster could leave corosync without pacemaker, and other nodes might fence this one.
+ * Ignores Ctrl-Z until the returned function is called. The first Ctrl-Z prints a notice, in which `untilText` says how
+ * long this lasts. A suspended muster could leave corosync without pacemaker, and other nodes might fence this one.
  */
 export function holdSuspend({ system, console }: Pick<Call, 'system' | 'console'>, untilText: string): () => void {
   let hasExplained = false;
