@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { node, type NodeOptions } from './support/node.ts';
+import { resource } from '../engine/support/crm-elements.ts';
 
 const up = { initially: 'active' } as const;
 
@@ -36,6 +37,7 @@ test('--dry-run needs no root and no lock, and says what it would stop', async (
     'muster down would stop pcsd.service, then pacemaker.service, then corosync.service\n',
     [],
   ]);
+  const unmanaged = resource('www', { managed: false });
   const refused = await node({ ...running, cluster: { resources: unmanaged } }).run('down', '--dry-run');
   expect(refused.code).toBe(1);
 });
