@@ -22,7 +22,7 @@ import { scenarioFields } from '../src/rehearsal/scenario-fields.ts';
 import { unitTypes } from '../src/systemd/unit-name.ts';
 
 /** What the schema says of a kind. */
-export type SchemaKind = Pick<Kind<unknown>, 'key' | 'metWhen' | 'polled' | 'schema' | 'parts'>;
+type SchemaKind = Pick<Kind<unknown>, 'key' | 'metWhen' | 'polled' | 'schema' | 'parts'>;
 
 export type JsonSchema = { [keyword: string]: unknown };
 type Properties = Record<string, JsonSchema>;
@@ -148,7 +148,7 @@ function kindSchema({ key, metWhen, schema, parts }: SchemaKind): ObjectSchema {
   const described = { ...own.properties[key], description: `met when ${metWhen}` };
   return {
     ...own,
-    errorMessage: taking(key, Object.keys(own.properties)),
+    errorMessage: describeAllowedFields(key, Object.keys(own.properties)),
     required: [...new Set([key, ...((own['required'] as string[] | undefined) ?? [])])],
     properties: { ...own.properties, [key]: parts ? withParts(described, parts.path.slice(1), parts.form) : described },
   };
@@ -170,7 +170,7 @@ function prerequisiteSchema(kind: SchemaKind): ObjectSchema {
   ];
   return {
     ...own,
-    errorMessage: taking(kind.key, [...Object.keys(properties), ...common]),
+    errorMessage: describeAllowedFields(kind.key, [...Object.keys(properties), ...common]),
     properties: {
       ...Object.fromEntries(
         Object.keys(properties).map(name => [name, reference('kinds', kind.key, 'properties', name)]),
@@ -180,7 +180,7 @@ function prerequisiteSchema(kind: SchemaKind): ObjectSchema {
   };
 }
 
-function taking(key: string, fields: readonly string[]): string {
+function describeAllowedFields(key: string, fields: readonly string[]): string {
   return `beside \`${key}\` there can be ${fields.filter(field => field !== key).join(', ') || 'nothing'}`;
 }
 
@@ -194,7 +194,7 @@ function objectSchema(schema: z.core.$ZodType): ObjectSchema {
   return { ...rest, type: 'object', additionalProperties: false, properties: properties as Properties };
 }
 
-/** Of what stands in the file: before any transformation, and optional where there is a default. */
+/** Describes a field as it is written in the file, so a field with a default is optional. */
 function jsonSchema(schema: z.core.$ZodType): JsonSchema {
   const made: JsonSchema = z.toJSONSchema(schema, {
     target: draft,
@@ -214,7 +214,7 @@ function jsonSchema(schema: z.core.$ZodType): JsonSchema {
       }
       if (json.type === 'boolean') Object.assign(json, { errorMessage: 'must be `true` or `false`' });
       const { def } = zodSchema._zod;
-      // A default is known as what the definition makes of the text.
+      // zod holds the default of a duration in milliseconds, but the file has it as text.
       if (def.type === 'default')
         json.default =
           json.type === 'string' && typeof def.defaultValue === 'number'
@@ -223,14 +223,14 @@ function jsonSchema(schema: z.core.$ZodType): JsonSchema {
     },
   });
   delete made['$schema'];
-  addHabits(made);
+  addOtherSpellings(made);
   return made;
 }
 
 /** The other spellings of a field that src/config/habits.ts takes. */
-function addHabits(schema: JsonSchema): void {
+function addOtherSpellings(schema: JsonSchema): void {
   for (const field of Object.values((schema['properties'] ?? {}) as Properties)) {
-    addHabits(field);
+    addOtherSpellings(field);
     const { type, pattern, items } = field as { type?: string; pattern?: string; items?: JsonSchema };
     if (type === 'boolean') Object.assign(field, { type: ['boolean', 'string'], pattern: flagPattern });
     if (pattern === durationPattern.source) Object.assign(field, { type: ['string', 'number'], minimum: 0 });
@@ -239,7 +239,7 @@ function addHabits(schema: JsonSchema): void {
   }
 }
 
-/** It takes `true` and `false`, and the other words for them. */
+/** True if the field takes `true` and `false`, and the other words for them. */
 export function isFlag(field: JsonSchema): boolean {
   return field['pattern'] === flagPattern;
 }

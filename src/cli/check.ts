@@ -7,27 +7,27 @@ import { conditionOf, describeSpec } from '../kinds/spec.ts';
 import { exitStatus } from '../messages/exit-status.ts';
 import type { Ports } from '../ports.ts';
 import { renderCheck, type Checked } from '../report/text/check.ts';
-import type { Call } from './context.ts';
+import type { Call } from './call.ts';
 import { resolveNames } from './prerequisite-names.ts';
 
 /** Checks all prerequisites once, at the same time. Starts nothing. */
-export function check(call: Call, asked: readonly string[]): Promise<number> {
-  const reading = loadOrExplain(call, { revealing: isOnTerminal(call) }).then(config => ({
+export function runCheckCommand(context: Call, typedNames: readonly string[]): Promise<number> {
+  const reading = loadOrExplain(context, { revealing: isOnTerminal(context) }).then(config => ({
     config,
-    chosen: choose(config.prerequisites, asked),
+    chosen: selectPrerequisites(config.prerequisites, typedNames),
   }));
 
-  return call.interruptible(async signal => {
-    const [prerequisites, findings] = await call.withPortsToLook(async ports => {
+  return context.interruptible(async signal => {
+    const [prerequisites, findings] = await context.withPortsToLook(async ports => {
       const { config, chosen } = await reading;
       const names = chosen.map(({ name }) => name);
-      const checks = Promise.all(chosen.map(one => checkOnce(one, ports, signal)));
+      const checks = Promise.all(chosen.map(prerequisite => checkOnce(prerequisite, ports, signal)));
       return Promise.all([checks, prerequisiteFindings(names, look(config, ports, { signal }), { ...ports, signal })]);
     }, reading);
 
     const met = prerequisites.every(({ required, status }) => !required || status === 'met');
-    const text = () => renderCheck(prerequisites, call.style, findings);
-    call.print({ schema: 'muster.check/1', met, prerequisites, findings }, { text });
+    const text = () => renderCheck(prerequisites, context.style, findings);
+    context.print({ schema: 'muster.check/1', met, prerequisites, findings }, { text });
     return met && !findings.some(({ code }) => code === 'not-a-pattern') ? exitStatus.success : exitStatus.failure;
   });
 }
@@ -36,11 +36,11 @@ export function check(call: Call, asked: readonly string[]): Promise<number> {
  * True if only a person's terminal gets the output. Error messages may then quote lines of a muster.yaml that other
  * users cannot read. A pipe, a file or the console at boot may have other readers.
  */
-function isOnTerminal({ console, atBoot }: Call): boolean {
+function isOnTerminal({ console, atBoot }: Pick<Call, 'console' | 'atBoot'>): boolean {
   return console.outIsTerminal && console.errIsTerminal && !atBoot;
 }
 
-function choose(all: readonly Prerequisite[], names: readonly string[]): readonly Prerequisite[] {
+function selectPrerequisites(all: readonly Prerequisite[], names: readonly string[]): readonly Prerequisite[] {
   return names.length === 0
     ? all
     : resolveNames(names, all).flatMap(name => all.find(entry => entry.name === name) ?? []);

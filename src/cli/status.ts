@@ -7,45 +7,48 @@ import { checkLine, healthOf } from '../status/health.ts';
 import { inspectCluster } from '../status/inspect-cluster.ts';
 import { inspectNode } from '../status/inspect.ts';
 import { renderStatus } from '../status/text.ts';
-import { misplaced, type Call } from './context.ts';
+import { misplaced } from './usage-errors.ts';
+import type { Call } from './call.ts';
 import { watchStatus } from './watch-status.ts';
+import type { VerbOptions } from './verbs.ts';
+import type { Observer } from '../status/observer.ts';
 
-type StatusCall = Call<{ cluster?: boolean; watch?: boolean; check?: boolean }>;
+type StatusContext = Observer & Pick<Call<VerbOptions<'status'>>, 'options' | 'print' | 'error'>;
 
 /** Shows the current or last run and the services, or all nodes of the cluster. Without root it may see less. */
-export async function status(call: StatusCall): Promise<number> {
-  const { cluster, watch } = call.options;
-  expectCompatibleOptions(call);
+export async function runStatusCommand(context: Call<VerbOptions<'status'>>): Promise<number> {
+  const { cluster, watch } = context.options;
+  expectCompatibleOptions(context.options);
 
-  const exitCode = await call.interruptible(signal => {
-    if (cluster) return showCluster(call, signal);
-    return watch ? watchStatus(call, signal) : showNode(call, signal);
+  const exitCode = await context.interruptible(signal => {
+    if (cluster) return showCluster(context, signal);
+    return watch ? watchStatus(context, signal) : showNode(context, signal);
   });
 
   // `--watch` exits with 0 after Ctrl-C, because that is the normal way to stop watching.
   return watch && exitCode === exitStatus.sigint ? exitStatus.success : exitCode;
 }
 
-function isForMonitoring({ options }: StatusCall): boolean {
+function isForMonitoring(options: VerbOptions<'status'>): boolean {
   return options.check === true || options.format === 'prometheus';
 }
 
-function expectCompatibleOptions(call: StatusCall): void {
-  const { cluster, watch, quiet } = call.options;
+function expectCompatibleOptions(options: VerbOptions<'status'>): void {
+  const { cluster, watch, quiet } = options;
   const onlyOnce = '--check and --format prometheus show only this node, and only once';
   const onlyHere = 'muster status --watch shows this node; of the cluster: watch -n 2 muster status --cluster';
 
-  if (isForMonitoring(call) && (watch || cluster)) throw misplaced(watch ? '--watch' : '--cluster', onlyOnce);
+  if (isForMonitoring(options) && (watch || cluster)) throw misplaced(watch ? '--watch' : '--cluster', onlyOnce);
   if (watch && cluster) throw misplaced('--cluster', onlyHere);
   if (watch && quiet) throw misplaced('--quiet', 'muster status --watch only shows something');
 }
 
-async function showNode(call: StatusCall, signal: AbortSignal): Promise<number> {
-  const { check, format } = call.options;
-  const view = await inspectNode(call, signal, { isBrief: isForMonitoring(call) && format !== 'json' });
+async function showNode(context: StatusContext, signal: AbortSignal): Promise<number> {
+  const { check, format } = context.options;
+  const view = await inspectNode(context, signal, { isBrief: isForMonitoring(context.options) && format !== 'json' });
 
   const text = check ? () => checkLine(healthOf(view)) : renderStatus;
-  call.print(view, { text, json: statusDocument, prometheus: renderStatusMetrics });
+  context.print(view, { text, json: statusDocument, prometheus: renderStatusMetrics });
 
   if (check) return checkStatus[healthOf(view).level];
   // `--format prometheus` exits with 0 even if systemd does not answer, so that metrics with the state "unknown"
@@ -54,16 +57,16 @@ async function showNode(call: StatusCall, signal: AbortSignal): Promise<number> 
 }
 
 /** Shows all nodes of the cluster as pacemaker on this node knows them. Fails if pacemaker does not answer here. */
-async function showCluster(call: Call, signal: AbortSignal): Promise<number> {
-  if (call.options.user) throw misplaced('--user', '--cluster is about the cluster of the system');
+async function showCluster(context: StatusContext, signal: AbortSignal): Promise<number> {
+  if (context.options.user) throw misplaced('--user', '--cluster is about the cluster of the system');
 
-  const cluster = await inspectCluster(call, signal);
+  const cluster = await inspectCluster(context, signal);
   if (cluster.is === 'unseen') {
-    call.print(unseenCluster(cluster.reason));
-    call.error('cluster-unseen', { reason: cluster.reason });
+    context.print(unseenCluster(cluster.reason));
+    context.error('cluster-unseen', { reason: cluster.reason });
     return exitStatus.failure;
   }
 
-  call.print(cluster.overview, { text: renderCluster });
+  context.print(cluster.overview, { text: renderCluster });
   return exitStatus.success;
 }

@@ -1,10 +1,10 @@
 /**
- * Reads from the previous run's state file how many attempts there were, what the boot has waited for, and when corosync
+ * Reads from the previous run's state file how often muster has run, what the boot has waited for, and when corosync
  * last stopped.
  */
 import { clusterDaemons, lastOfTheCluster } from '../cluster/units.ts';
 import { restartStatus } from '../engine/ending.ts';
-import type { Attempt, BootSoFar } from '../engine/event.ts';
+import type { Attempt, BootSoFar, Identity } from '../engine/event.ts';
 import { stoppingAttemptNote } from '../gate/units.ts';
 import { timedOut } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
@@ -14,67 +14,111 @@ import type { Ports } from '../ports.ts';
 import { bootOf } from '../report/boot-so-far.ts';
 import type { StateDocument } from '../report/state-file.ts';
 import { startedWithoutMuster } from '../report/wait-ending.ts';
-import type { Operator } from './operator.ts';
+import type { Call } from '../cli/call.ts';
+import { readState } from '../status/live-run.ts';
+
+type PreviousRunContext = Pick<Call, 'system' | 'host' | 'atBoot' | 'runtime' | 'notice' | 'within'>;
+
+interface PreviousRunFacts {
+  /** The identity of the new run, with what this boot has done before it. */
+  readonly identity: Identity;
+  readonly lastOwnStop: Milliseconds;
+  /** The report of the previous run, if systemd has restarted muster.service after it. */
+  readonly restartedAfter: StateDocument['report'] | undefined;
+}
+
+export async function readPreviousRun(
+  context: PreviousRunContext,
+  ports: Ports,
+  dryRun: boolean,
+): Promise<PreviousRunFacts> {
+  const ignoreNotice = () => undefined;
+  const state = dryRun ? undefined : await readState(context, ignoreNotice);
+  const stateAtBoot = context.atBoot ? state : undefined;
+  const invocation = countInvocation(stateAtBoot, context);
+  const earlier = await summariseEarlierRuns(state, context, ports);
+  const lastOwnStop = await lastStopBy(stateAtBoot, context);
+  const identity = {
+    ...context.system.identity(),
+    ...(invocation && { attempt: invocation }),
+    ...(earlier && { earlier }),
+  };
+  return { identity, lastOwnStop, restartedAfter: invocation && state?.report };
+}
 
 /**
- * Returns the number of this attempt of muster.service and the time spent so far, or undefined for the first attempt.
+ * Returns the number of this invocation of muster.service and the time spent so far, or undefined for the first one.
  * Both come from the previous run's state file in /run, so a hanging disk cannot delay the start.
  */
-export function attemptAfter(state: StateDocument | undefined, caller: Operator): Attempt | undefined {
-  if (state?.report.trigger !== 'boot' || state.report.bootId !== caller.system.identity().bootId) return undefined;
+function countInvocation(
+  state: StateDocument | undefined,
+  context: Pick<Call, 'system' | 'host'>,
+): Attempt | undefined {
+  if (state?.report.trigger !== 'boot' || state.report.bootId !== context.system.identity().bootId) return undefined;
   const { outcome, exitCode, attempt, durationMs, prerequisites } = state.report;
-  // The previous run counts as an attempt only if it crashed or exited with `restartStatus`, because systemd restarts
+  // The previous run counts only if it crashed or exited with `restartStatus`, because systemd restarts
   // muster.service only then.
   if (exitCode !== restartStatus && outcome !== null) return undefined;
 
-  const sinceItBegan = caller.host.clock.now() - (state.writtenAtMs - durationMs);
-  const lost = prerequisites.filter(one => one.state === outcome && one.required).map(({ name }) => name);
+  const sinceItBegan = context.host.clock.now() - (state.writtenAtMs - durationMs);
+  const lost = prerequisites
+    .filter(prerequisite => prerequisite.state === outcome && prerequisite.required)
+    .map(({ name }) => name);
   const last = (outcome ?? 'killed') + (lost.length > 0 ? `: ${joinNames(lost, 3)}` : '');
   return { number: (attempt?.number ?? 1) + 1, triedMs: Math.max(0, (attempt?.triedMs ?? 0) + sinceItBegan), last };
 }
 
 /** The question to systemd only improves the report, so it may delay the start by no more than this. */
-const askingLimit: Milliseconds = 1000;
+const systemdTimeoutMs: Milliseconds = 1000;
 
 /** Returns what this boot has done before the run that begins now, or undefined if muster.service has not run in it. */
-export async function bootBefore(
+async function summariseEarlierRuns(
   state: StateDocument | undefined,
-  caller: Operator,
+  context: Pick<Call, 'system' | 'host' | 'within'>,
   ports: Ports,
 ): Promise<BootSoFar | undefined> {
-  if (state?.report.bootId !== caller.system.identity().bootId) return undefined;
+  if (state?.report.bootId !== context.system.identity().bootId) return undefined;
   const { report, writtenAtMs } = state;
-  const until = (at: Milliseconds) => bootOf(report, Math.max(0, at - writtenAtMs));
-  const boot = until(caller.host.clock.now());
-  if (!boot || boot.isOver || attemptAfter(state, caller)) return boot;
+  const summariseUntil = (at: Milliseconds) => bootOf(report, Math.max(0, at - writtenAtMs));
+  const boot = summariseUntil(context.host.clock.now());
+  if (!boot || boot.isOver || countInvocation(state, context)) return boot;
 
   // The cluster may have run for weeks since a boot that failed, and a start after that is no part of the boot.
   const unit = lastOfTheCluster(report.services.map(({ unit }) => unit));
-  const facts = unit && (await caller.within(askingLimit, ports.systemd.unit(unit).catch(logError)));
+  if (!unit) return boot;
+  const facts = await context.within(systemdTimeoutMs, ports.systemd.unit(unit).catch(logError));
   if (!facts || facts === timedOut) return boot;
   if (facts.activeEnterAt > writtenAtMs)
-    return { ...(until(facts.activeEnterAt) ?? boot), isOver: true, endedBy: startedWithoutMuster };
+    return { ...(summariseUntil(facts.activeEnterAt) ?? boot), isOver: true, endedBy: startedWithoutMuster };
 
-  const hasJoined = report.services.some(one => one.unit === unit && (one.state === 'ready' || one.state === 'active'));
-  return hasJoined ? { ...(until(writtenAtMs) ?? boot), isOver: true } : boot;
+  const hasJoined = report.services.some(
+    service => service.unit === unit && (service.state === 'ready' || service.state === 'active'),
+  );
+  return hasJoined ? { ...(summariseUntil(writtenAtMs) ?? boot), isOver: true } : boot;
 }
 
 /**
  * Returns the latest time at which the previous run may itself have stopped corosync, so that a later stop counts as
  * somebody else's. For a boot run that stopped nothing, that is the time at which it began.
  */
-export async function lastStopBy(state: StateDocument | undefined, caller: Operator): Promise<Milliseconds> {
+export async function lastStopBy(
+  state: StateDocument | undefined,
+  context: Pick<Call, 'system' | 'host'>,
+): Promise<Milliseconds> {
   if (state === undefined) return 0;
 
   const { report, writtenAtMs } = state;
-  if (report.trigger === 'boot' && !(await mayHaveStopped(state, caller))) return writtenAtMs - report.durationMs;
+  if (report.trigger === 'boot' && !(await mayHaveStopped(state, context))) return writtenAtMs - report.durationMs;
 
   // A run without an outcome was killed, and may have stopped corosync after it last wrote its state file. So assume
   // the current time.
-  return report.outcome === null ? caller.host.clock.now() : writtenAtMs;
+  return report.outcome === null ? context.host.clock.now() : writtenAtMs;
 }
 
-async function mayHaveStopped({ report, pid }: StateDocument, { host, system }: Operator): Promise<boolean> {
+async function mayHaveStopped(
+  { report, pid }: StateDocument,
+  { host, system }: Pick<Call, 'system' | 'host'>,
+): Promise<boolean> {
   const daemons = report.services.filter(({ unit }) => clusterDaemons.includes(unit));
   if (daemons.every(({ attempts }) => attempts.length === 0)) return false;
   // systemd may stop a daemon after a failure, and an earlier version of muster leaves no note.

@@ -11,7 +11,12 @@ import type { Milliseconds } from '../lib/duration.ts';
 import { count } from '../lib/text.ts';
 import { UserError } from '../messages/catalogue.ts';
 import { load, type LoadOptions } from '../status/node-files.ts';
-import type { Operator } from './operator.ts';
+import type { Call } from '../cli/call.ts';
+
+export type LoadForRunContext = Pick<
+  Call,
+  'system' | 'host' | 'atBoot' | 'usesBootFile' | 'givenFile' | 'complain' | 'error' | 'within'
+>;
 
 /**
  * The time limit for reading or saving muster's own records. A hanging disk must delay neither the boot nor the next
@@ -20,20 +25,23 @@ import type { Operator } from './operator.ts';
 export const diskLimit: Milliseconds = 20_000;
 
 /** Reads the file. If it is invalid, this prints all problems and throws. */
-export async function loadOrExplain(caller: Operator, options?: LoadOptions): Promise<Config> {
-  const loaded = await load(caller, options);
-  return loaded.config ?? refuse(caller, loaded);
+export async function loadOrExplain(
+  context: Pick<Call, 'system' | 'host' | 'givenFile' | 'complain'>,
+  options?: LoadOptions,
+): Promise<Config> {
+  const loaded = await load(context, options);
+  return loaded.config ?? printProblemsAndThrow(context, loaded);
 }
 
-function refuse(caller: Operator, { diagnostics = [], sources }: LoadResult): never {
+function printProblemsAndThrow(context: Pick<Call, 'complain'>, { diagnostics = [], sources }: LoadResult): never {
   // Each line begins with file:line:column, which editors understand.
-  caller.complain(printDiagnostics(diagnostics, sources));
+  context.complain(printDiagnostics(diagnostics, sources));
   throw new UserError('file-invalid', { problems: count(diagnostics.length, 'problem') });
 }
 
 export interface FileToRun {
   readonly config: Config;
-  /** The texts of muster.yaml and its drop-ins as they were read, even if they are invalid. */
+  /** The texts of muster.yaml and its fragments as they were read, even if they are invalid. */
   readonly sources: readonly SourceText[];
   /**
    * The texts to save as the last valid muster.yaml, which a boot falls back on. It is missing if the file is invalid,
@@ -47,19 +55,19 @@ export interface FileToRun {
  * Reads muster.yaml for `muster up`. If it is invalid at boot, muster uses the last valid copy and says so on the
  * console and in the journal.
  */
-export async function loadToRun(caller: Operator): Promise<FileToRun> {
-  const { system, usesBootFile } = caller;
-  const loaded = await load(caller);
+export async function loadToRun(context: LoadForRunContext): Promise<FileToRun> {
+  const { system, usesBootFile } = context;
+  const loaded = await load(context);
   const { sources } = loaded;
   if (loaded.config) return { config: loaded.config, sources, toKeep: usesBootFile ? sources : undefined };
-  if (!usesBootFile || !caller.atBoot) return refuse(caller, loaded);
+  if (!usesBootFile || !context.atBoot) return printProblemsAndThrow(context, loaded);
 
-  const config = await caller.within(diskLimit, readLastValid(caller.host.files));
-  if (!config || config === timedOut) return refuse(caller, loaded);
+  const config = await context.within(diskLimit, readLastValid(context.host.files));
+  if (!config || config === timedOut) return printProblemsAndThrow(context, loaded);
 
   const problems = summarise(loaded.diagnostics);
-  caller.complain(printDiagnostics(loaded.diagnostics, loaded.sources));
-  caller.error('last-valid-used', { problems });
+  context.complain(printDiagnostics(loaded.diagnostics, loaded.sources));
+  context.error('last-valid-used', { problems });
   await system.tellConsole(`muster: the file has ${problems}; this boot uses the last valid one; to do: muster check`);
 
   const finding: Finding = {

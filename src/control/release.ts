@@ -1,4 +1,4 @@
-/** The steps of `muster release`, which lets a held node join its cluster again. */
+/** `muster release` lets a held node join its cluster again. */
 import { bootUnit } from '../gate/units.ts';
 import { corosync, pacemaker } from '../cluster/units.ts';
 import { guardFolder } from '../engine/guard.ts';
@@ -11,30 +11,55 @@ import { guardOf } from '../status/node-files.ts';
 import { isUp } from '../systemd/systemd.ts';
 import { refuseWithAbandonedLockspace } from './abandoned-lockspace.ts';
 import { loadOrExplain } from './load.ts';
-import type { Operator } from './operator.ts';
-import { takeLock } from './take-lock.ts';
+import type { Call } from '../cli/call.ts';
+import { takeLock, type LockContext } from './take-lock.ts';
+import { exitStatus } from '../messages/exit-status.ts';
+import { createNeedsRootError, misplaced } from '../cli/usage-errors.ts';
+import type { VerbOptions } from '../cli/verbs.ts';
 
 /**
  * How long `muster release` waits for systemd to stop muster.service. It is short, because that unit has no process
  * left on a held node.
  */
-const stopLimit: Milliseconds = 10_000;
-const logLimit: Milliseconds = 5_000;
+const stopTimeoutMs: Milliseconds = 10_000;
+const logTimeoutMs: Milliseconds = 5_000;
 
-export type ReleaseResult = { readonly is: 'released' } | { readonly is: 'needless'; readonly reason: string };
+type ReleaseResult = { readonly is: 'released' } | { readonly is: 'needless'; readonly reason: string };
+
+/** Lets a node rejoin that muster has held back after a crash, and starts muster.service without waiting for it. */
+export async function runReleaseCommand(context: Call<VerbOptions<'release'>>): Promise<number> {
+  const { user, once = false } = context.options;
+  if (user) throw misplaced('--user', 'the rejoin guard is about the cluster of this machine');
+  const what = 'muster release lets this node join its cluster';
+  if (!context.isPrivileged) throw createNeedsRootError(what, 'muster status');
+
+  const finish = (released: boolean, detail: string) => {
+    context.print({ schema: 'muster.release/1', released, detail }, { text: () => `${detail}\n` });
+    return exitStatus.success;
+  };
+
+  const result = await releaseGuard(context, once);
+  if (result.is === 'needless') return finish(false, `nothing to release, because ${result.reason}`);
+  return context.interruptible(signal =>
+    context.withPorts(async ports => finish(true, await startReleased(context, once, ports, signal))),
+  );
+}
 
 /**
  * Lets a node rejoin that muster holds back after a crash. Does nothing if the node is not held or its cluster is
  * running.
  */
-export async function releaseGuard(caller: Operator, once: boolean): Promise<ReleaseResult> {
-  await refuseWithAbandonedLockspace(caller);
-  const guard = guardOf(caller, await loadOrExplain(caller));
+async function releaseGuard(
+  context: LockContext & Pick<Call, 'atBoot' | 'givenFile' | 'complain'>,
+  once: boolean,
+): Promise<ReleaseResult> {
+  await refuseWithAbandonedLockspace(context);
+  const guard = guardOf(context, await loadOrExplain(context));
   // Take the lock that `muster up` uses. Otherwise a concurrent run could miss this release and keep the node out of
   // the cluster.
-  const lock = await takeLock(caller, 'release');
+  const lock = await takeLock(context, 'release');
 
-  const releasing = caller.withPorts(async ({ systemd }): Promise<ReleaseResult> => {
+  const releasing = context.withPorts(async ({ systemd }): Promise<ReleaseResult> => {
     const daemons = await systemd.list([corosync, pacemaker]);
     if (daemons.some(isUp)) return { is: 'needless', reason: 'the cluster is running' };
 
@@ -51,13 +76,13 @@ export async function releaseGuard(caller: Operator, once: boolean): Promise<Rel
 }
 
 /** Logs the release and starts muster.service without waiting for it. Returns the confirmation to print. */
-export async function startReleased(
-  caller: Operator,
+async function startReleased(
+  context: Pick<Call, 'system' | 'host' | 'console' | 'notice'>,
   once: boolean,
   ports: Ports,
   signal: AbortSignal,
 ): Promise<string> {
-  await audit(caller, once ? 'muster release --once' : 'muster release', signal);
+  await logRelease(context, once ? 'muster release --once' : 'muster release', signal);
 
   const reason = await startUnit(ports, signal);
   const released = once ? 'released for this start' : 'released';
@@ -66,11 +91,15 @@ export async function startReleased(
 }
 
 /** Records in the journal who released the node. */
-async function audit({ console, system, host, notice }: Operator, command: string, signal: AbortSignal): Promise<void> {
+async function logRelease(
+  { console, system, host, notice }: Pick<Call, 'system' | 'host' | 'console' | 'notice'>,
+  command: string,
+  signal: AbortSignal,
+): Promise<void> {
   const { SUDO_USER: sudo, LOGNAME: name = 'root' } = console.environment;
   const text = `${sudo ?? name} released ${system.identity().host} (${command}), so it may rejoin the cluster`;
   const argv = ['systemd-cat', '--identifier=muster', '--priority=notice', 'echo', text];
-  const { exitCode } = await host.commands.run(argv, { timeout: logLimit, signal });
+  const { exitCode } = await host.commands.run(argv, { timeout: logTimeoutMs, signal });
   if (exitCode !== 0) notice('release-untold');
 }
 
@@ -84,7 +113,8 @@ async function startUnit({ systemd, clock }: Ports, signal: AbortSignal): Promis
   if (isUp(unit)) {
     const stop = await systemd.stop(bootUnit);
     if ('refused' in stop) return stop.refused.message;
-    if ((await within(stop.job.ended, stopLimit, clock, signal)) === timedOut) return 'its last run is still stopping';
+    if ((await within(stop.job.ended, stopTimeoutMs, clock, signal)) === timedOut)
+      return 'its last run is still stopping';
   }
 
   const start = await systemd.start(bootUnit);

@@ -10,27 +10,29 @@ import { outcomeWords } from '../report/phrases/outcome.ts';
 import type { Report, ReportedPrerequisite } from '../report/report.ts';
 import { parseSkips, skipFileName, writeSkips, type RunKey } from '../report/skip-file.ts';
 import { readLiveRun } from '../status/live-run.ts';
-import type { Operator } from './operator.ts';
+import type { Call } from '../cli/call.ts';
 
 /**
  * The file through which `muster skip` sends requests to the running `muster up`. So muster needs no socket, and only
  * the folder's owner can send a request.
  */
-export const skipPath = ({ runtime }: Operator): string => `${runtime}/${skipFileName}`;
+export const skipPath = (runtimeFolder: string): string => `${runtimeFolder}/${skipFileName}`;
 
 /**
  * How long `muster skip` waits for the run to confirm the skip in its state file, which is written at most four times a
  * second.
  */
-const patience: Milliseconds = 5000;
-const pause: Milliseconds = 250;
+const confirmationTimeoutMs: Milliseconds = 5000;
+const pollIntervalMs: Milliseconds = 250;
 
 /**
  * Returns the report of the run in progress, and its pid and start time, by which a skip request addresses it. Throws
  * if no run is in progress.
  */
-export async function findCurrentRun(caller: Operator): Promise<{ report: Report; key: RunKey }> {
-  const live = await readLiveRun(caller);
+export async function findCurrentRun(
+  context: Pick<Call, 'host' | 'runtime' | 'notice'>,
+): Promise<{ report: Report; key: RunKey }> {
+  const live = await readLiveRun(context);
   if (live?.running) return { report: live.report, key: { pid: live.running.pid, startedAt: live.report.startedAt } };
 
   const last = live?.report.outcome
@@ -43,14 +45,16 @@ export async function findCurrentRun(caller: Operator): Promise<{ report: Report
  * Returns those named prerequisites that still block the run. Prints a notice for each of the others, such as one that
  * is already met.
  */
-export function chooseSkips(caller: Operator, report: Report, names: readonly string[]): string[] {
-  const settled = report.prerequisites.filter(one => names.includes(one.name) && !isOpen(one));
-  for (const one of settled) caller.notice('nothing-to-skip', { why: settledText(one) });
-  return leftToSkip(report, names);
+export function chooseSkips(context: Pick<Call, 'notice'>, report: Report, names: readonly string[]): string[] {
+  const settled = report.prerequisites.filter(
+    prerequisite => names.includes(prerequisite.name) && !blocksRun(prerequisite),
+  );
+  for (const prerequisite of settled) context.notice('nothing-to-skip', { why: explainNothingToSkip(prerequisite) });
+  return listStillBlocking(report, names);
 }
 
 /** True if the run still waits for the prerequisite, or would end because of it. */
-function isOpen({ state, required }: ReportedPrerequisite): boolean {
+function blocksRun({ state, required }: ReportedPrerequisite): boolean {
   return state === 'unmet' || (required && (state === 'broken' || state === 'late'));
 }
 
@@ -58,12 +62,14 @@ function isOpen({ state, required }: ReportedPrerequisite): boolean {
  * Returns those named prerequisites that still block the run. Throws if a skip comes too late, because corosync was
  * started and no later service waits for that prerequisite.
  */
-function leftToSkip({ prerequisites, gateMs, events }: Report, names: readonly string[]): string[] {
-  const open = prerequisites.filter(one => names.includes(one.name) && isOpen(one));
+function listStillBlocking({ prerequisites, gateMs, events }: Report, names: readonly string[]): string[] {
+  const open = prerequisites.filter(prerequisite => names.includes(prerequisite.name) && blocksRun(prerequisite));
 
   const last = events.findLast(({ type }) => type === 'service-waiting' || type === 'service-requested');
   const awaited = last?.type === 'service-waiting' ? last.prerequisites : [];
-  const late = open.filter(one => gateMs !== null && one.requiredBy.length === 0 && !awaited.includes(one.name));
+  const late = open.filter(
+    prerequisite => gateMs !== null && prerequisite.requiredBy.length === 0 && !awaited.includes(prerequisite.name),
+  );
   if (late.length > 0) throw new UserError('skip-too-late', { names: joinNames(late.map(({ name }) => name)) });
   return open.map(({ name }) => name);
 }
@@ -73,24 +79,24 @@ function leftToSkip({ prerequisites, gateMs, events }: Report, names: readonly s
  * react in time.
  */
 export async function requestSkips(
-  caller: Operator,
-  asked: readonly string[],
+  context: Pick<Call, 'system' | 'host' | 'console' | 'runtime' | 'notice'>,
+  names: readonly string[],
   key: RunKey,
   signal: AbortSignal,
 ): Promise<Report> {
-  const { clock } = caller.host;
-  const until = clock.now() + patience;
+  const { clock } = context.host;
+  const until = clock.now() + confirmationTimeoutMs;
 
   for (;;) {
     // Write the request on every pass, because another `muster skip` may have overwritten the request file before the
     // run has read it.
-    await writeRequest(caller, asked, key);
-    await clock.sleep(pause, signal);
+    await writeRequest(context, names, key);
+    await clock.sleep(pollIntervalMs, signal);
 
-    const live = await readLiveRun(caller);
+    const live = await readLiveRun(context);
     if (live?.report.startedAt !== key.startedAt) throw new UserError('run-replaced');
 
-    const open = leftToSkip(live.report, asked);
+    const open = listStillBlocking(live.report, names);
     if (open.length === 0) return live.report;
     if (!live.running) throw new UserError('skip-refused', { names: joinNames(open), state: describeRun(live.report) });
     if (clock.now() >= until)
@@ -99,38 +105,47 @@ export async function requestSkips(
 }
 
 /** Adds the request to the file, and keeps the requests of others for the same run. */
-async function writeRequest(caller: Operator, asked: readonly string[], key: RunKey): Promise<void> {
-  const file = skipPath(caller);
+async function writeRequest(
+  context: Pick<Call, 'system' | 'host' | 'console' | 'runtime'>,
+  names: readonly string[],
+  key: RunKey,
+): Promise<void> {
+  const file = skipPath(context.runtime);
   try {
-    const others = parseSkips(await caller.host.files.read(file), key).filter(({ name }) => !asked.includes(name));
-    const own = asked.map(name => ({ name, by: whoAsks(caller) }));
-    await caller.host.files.write(file, writeSkips(key, [...others, ...own]));
+    const others = parseSkips(await context.host.files.read(file), key).filter(({ name }) => !names.includes(name));
+    const own = names.map(name => ({ name, by: whoAsks(context) }));
+    await context.host.files.write(file, writeSkips(key, [...others, ...own]));
   } catch (error) {
     throw new UserError('skip-unwritable', { file, reason: messageOf(error) });
   }
 }
 
 /**
- * Watches the request file of `muster skip`, and passes its requests to the current run until `over` aborts. An
+ * Watches the request file of `muster skip`, and passes its requests to the current run until `runEnded` aborts. An
  * unreadable file counts as no request.
  */
-export function followSkips(caller: Operator, orders: Orders, key: RunKey, over: AbortSignal): void {
+export function followSkips(
+  context: Pick<Call, 'host' | 'runtime'>,
+  requests: Orders,
+  key: RunKey,
+  runEnded: AbortSignal,
+): void {
   const passOn = oneAtATime(async () => {
-    const text = await caller.host.files.read(skipPath(caller)).catch(logError);
-    if (over.aborted) return;
-    for (const { name, by } of parseSkips(text, key)) orders.give({ is: 'skip', name, by });
+    const text = await context.host.files.read(skipPath(context.runtime)).catch(logError);
+    if (runEnded.aborted) return;
+    for (const { name, by } of parseSkips(text, key)) requests.give({ is: 'skip', name, by });
   });
-  caller.host.files.watch(skipPath(caller), passOn, over, { mounts: false });
+  context.host.files.watch(skipPath(context.runtime), passOn, runEnded, { mounts: false });
 }
 
 /** Names the user who runs this command, for the report. Behind sudo, that is the user who called sudo. */
-export function whoAsks({ console, system }: Operator): string {
+export function whoAsks({ console, system }: Pick<Call, 'system' | 'console'>): string {
   if (system.userId !== 0) return `uid ${system.userId}`;
   const behindSudo = console.environment['SUDO_USER'];
   return behindSudo === undefined ? 'root' : `${printable(behindSudo.slice(0, 64))} (sudo)`;
 }
 
-function settledText({ name, state }: ReportedPrerequisite): string {
+function explainNothingToSkip({ name, state }: ReportedPrerequisite): string {
   if (state === 'met') return `${name} is already met, so there is nothing to skip`;
   if (state === 'skipped') return `${name} is already skipped`;
   return `${name} is optional, and the run has stopped waiting for it`;

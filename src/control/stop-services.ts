@@ -9,56 +9,54 @@ import { formatDuration } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
 import { wrapSteps } from '../report/text/steps.ts';
 import type { Objection } from '../services/stop-objections.ts';
-import type { Operator } from './operator.ts';
+import type { Call } from '../cli/call.ts';
 import { holdSuspend } from './suspend.ts';
 
 /**
  * Returns an AbortSignal for SIGINT and SIGTERM. SIGHUP is ignored, so that a lost terminal cannot end the stop between
  * pacemaker and corosync.
  */
-export function stopSignal({ system }: Operator): AbortSignal {
+export function stopSignal(system: Call['system']): AbortSignal {
   const stop = new Stop();
-  system.stopOnSignals(stop, () => undefined);
+  const ignoreHangup = () => undefined;
+  system.stopOnSignals(stop, ignoreHangup);
   return stop.signal;
 }
 
 /** Returns the exit status if a signal has ended the stop, and throws any other error. */
-export function endInterrupted(caller: Operator, error: unknown, command: string): number {
+export function endInterrupted(context: Pick<Call, 'error'>, error: unknown, command: string): number {
   if (!(error instanceof Stopped)) throw error;
-  caller.error('stop-interrupted', { command });
+  context.error('stop-interrupted', { command });
   return exitCodeOf('interrupted', error.cause);
 }
 
-/**
- * Prints each reason why a stop would harm the cluster, with its remedy. `first` is the heading, and `last` are closing
- * lines.
- */
+/** Prints each reason why a stop would harm the cluster, with its remedy. */
 export function printObjections(
-  caller: Operator,
-  first: string,
+  context: Pick<Call, 'complain' | 'errStyle'>,
+  heading: string,
   objections: readonly Objection[],
-  ...last: string[]
+  ...closingLines: string[]
 ): void {
-  const { columns } = caller.errStyle;
+  const { columns } = context.errStyle;
   const lines = objections.flatMap(({ code, message, remedy }) => [
     `  ${code}: ${message}`,
     ...(remedy === '' ? [] : wrapSteps('    -> ', remedy, columns)),
   ]);
-  caller.complain([`muster: ${first}`, ...lines, ...last].join('\n'));
+  context.complain([`muster: ${heading}`, ...lines, ...closingLines].join('\n'));
 }
 
 /** Stops the units in reverse order, and prints each step. */
 export function stopServices(
-  caller: Operator,
+  context: Pick<Call, 'system' | 'console' | 'say'>,
   units: readonly string[],
   ports: Ports,
   signal: AbortSignal,
 ): Promise<readonly StoppedService[]> {
-  const allowSuspend = holdSuspend(caller, 'the stop has ended');
-  return stopInOrder(units, ports, step => printStep(caller, step), signal).finally(allowSuspend);
+  const allowSuspend = holdSuspend(context, 'the stop has ended');
+  return stopInOrder(units, ports, step => printStep(context.say, step), signal).finally(allowSuspend);
 }
 
-function printStep({ say }: Operator, step: StopStep): void {
+function printStep(say: (line: string) => void, step: StopStep): void {
   switch (step.is) {
     case 'stopping': {
       const time = Number.isFinite(step.limit) ? `at most ${formatDuration(step.limit)}` : 'without a time limit';

@@ -3,18 +3,18 @@ import { bootId, node, type NodeOptions } from '../cli/support/node.ts';
 
 async function toldAtBoot(options: NodeOptions) {
   const lines: string[] = [];
-  const one = node({
+  const testNode = node({
     ...options,
     system: {
       tellConsole: line => Promise.resolve(void lines.push(line)),
       identity: () => ({ host: 'n1', bootId, trigger: 'boot', pid: 401, version: '0.1.0' }),
     },
   });
-  await one.run('up');
+  await testNode.run('up');
   return lines;
 }
 
-test('a boot that needs somebody is told on the console, with its steps', async () => {
+test('a failed boot writes its reason and remedy on the console', async () => {
   const lines = await toldAtBoot({ daemons: { corosync: { starts: [{ ends: { exitStatus: 8 } }] } } });
   expect(lines).toEqual([
     expect.stringMatching(/^muster: failed: corosync\.service/),
@@ -29,6 +29,6 @@ test('a boot that needs somebody is told on the console, with its steps', async 
 test.each<[string, NodeOptions]>([
   ['that is ready', {}],
   ['that begins again by itself', { file: 'version: 1\ndeadline: 5s\nprerequisites: { gone: { path: /srv/gone } }\n' }],
-])('a boot %s is not', async (_, options) => {
+])('a boot %s writes nothing on the console', async (_, options) => {
   expect(await toldAtBoot(options)).toEqual([]);
 });

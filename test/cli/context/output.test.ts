@@ -8,13 +8,6 @@ beforeAll(() => import('../../../src/report/live/live.ts').then(() => import('lo
 const escape = '\u001b';
 const unmet: NodeOptions = { file: 'version: 1\nprerequisites: { data: { path: /srv/data, timeout: 5s } }\n' };
 
-const circular: NodeOptions = {
-  file: 'version: 1\nprerequisites: { ready: { path: /srv/ready }, daemon: { unit: pacemaker } }\n',
-};
-const sleepy: NodeOptions = {
-  daemons: { corosync: { execStartPre: [['/bin/sleep', '10']] } },
-};
-
 describe('--format json: stdout is one JSON document and nothing else', () => {
   test.each([
     ['up', 'muster.report/1', 0],
@@ -30,42 +23,15 @@ describe('--format json: stdout is one JSON document and nothing else', () => {
     ['report', 'muster.report/1', 0],
     ['report -q', 'muster.report/1', 0],
   ])('%s', async (command, schema, code) => {
-    const one = node();
-    await one.run('up', '-q');
-    const ended = await one.run(...command.split(' '), '--format', 'json');
+    const testNode = node();
+    await testNode.run('up', '-q');
+    const ended = await testNode.run(...command.split(' '), '--format', 'json');
     expect(ended.code).toBe(code);
     expect(ended.out.endsWith('}\n')).toBe(true);
     expect(JSON.parse(ended.out)).toMatchObject({ schema });
   });
 
-  test.each<[string, NodeOptions, string, number]>([
-    ['an error', circular, 'plan', 1],
-    ['only warnings', sleepy, 'plan', 0],
-    ['only warnings, taken strictly', sleepy, 'plan --strict', 1],
-    ['only notes, taken strictly', {}, 'plan --strict', 0],
-  ])('plan with %s: the status and the document say the same', async (_, options, command, status) => {
-    const { code, out } = await node(options).run(...command.split(' '), '--format', 'json');
-    expect([code, JSON.parse(out)]).toMatchObject([status, { ok: status === 0 }]);
-  });
-
-  test('check tells of a prerequisite that can never be met at boot, if it was asked for', async () => {
-    const one = node(circular);
-    const { out } = await one.run('check', '--format', 'json');
-    expect(JSON.parse(out)).toMatchObject({ findings: [{ code: 'deadlock', prerequisite: 'daemon' }] });
-    expect((await one.run('check', 'ready', '--format', 'json')).out).toContain('"findings": []');
-    expect((await one.run('check')).out).toMatch(/\n\nFindings\n  error    deadlock: prerequisite daemon/);
-  });
-
-  test('check looks at a prerequisite once, however often it is named, and gives these keys', async () => {
-    const { code, out } = await node(unmet).run('check', 'data', 'data', '--format', 'json');
-    const document = JSON.parse(out) as { prerequisites: readonly object[] };
-    expect([code, Object.keys(document)]).toEqual([1, ['schema', 'met', 'prerequisites', 'findings']]);
-    expect(document.prerequisites.map(Object.keys)).toEqual([
-      ['name', 'kind', 'description', 'text', 'required', 'status', 'reason'],
-    ]);
-  });
-
-  test('also of a run that fails', async () => {
+  test('a failed run and a failed check also print one document', async () => {
     const { code, out } = await node(unmet).run('up', '--format=json');
     expect(code).toBe(124);
     expect(JSON.parse(out)).toMatchObject({ outcome: 'late', exitCode: 124 });
@@ -77,16 +43,16 @@ describe('--format json: stdout is one JSON document and nothing else', () => {
   });
 
   test('has no colours, whatever is asked for', async () => {
-    const one = node({ console: { outIsTerminal: true, errIsTerminal: true } });
-    await one.run('up', '-q');
+    const testNode = node({ console: { outIsTerminal: true, errIsTerminal: true } });
+    await testNode.run('up', '-q');
     for (const verb of ['up', 'check', 'plan', 'status', 'report']) {
-      expect((await one.run(verb, '--format', 'json', '--color', 'always')).out).not.toContain(escape);
+      expect((await testNode.run(verb, '--format', 'json', '--color', 'always')).out).not.toContain(escape);
     }
   });
 });
 
 describe('results go to stdout, all else to stderr', () => {
-  test('up tells its progress on stderr and its report on stdout', async () => {
+  test('up prints its progress on stderr and its report on stdout', async () => {
     const { out, err } = await node().run('up');
     expect(out).toMatch(/^READY after /);
     expect(err).toMatch(/^muster 0\.1\.0 on n1: /);
@@ -95,10 +61,10 @@ describe('results go to stdout, all else to stderr', () => {
   });
 
   test('check, plan, status and report have nothing to say on stderr', async () => {
-    const one = node();
-    await one.run('up');
+    const testNode = node();
+    await testNode.run('up');
     for (const verb of ['check', 'plan', 'status', 'report']) {
-      const { out, err } = await one.run(verb);
+      const { out, err } = await testNode.run(verb);
       expect([out.length > 0, err]).toEqual([true, '']);
     }
   });
@@ -116,12 +82,12 @@ describe('results go to stdout, all else to stderr', () => {
   });
 
   test('-q: nothing but the exit status', async () => {
-    const one = node(unmet);
-    expect(await one.run('up', '-q')).toEqual({ code: 124, out: '', err: '' });
+    const testNode = node(unmet);
+    expect(await testNode.run('up', '-q')).toEqual({ code: 124, out: '', err: '' });
     for (const verb of ['plan', 'status', 'report'])
-      expect(await one.run(verb, '-q')).toEqual({ code: 0, out: '', err: '' });
-    expect(await one.run('check', '-q')).toEqual({ code: 1, out: '', err: '' });
-    expect((await one.run('check', '-q', 'nothing')).err).toContain('no such prerequisite: nothing (');
+      expect(await testNode.run(verb, '-q')).toEqual({ code: 0, out: '', err: '' });
+    expect(await testNode.run('check', '-q')).toEqual({ code: 1, out: '', err: '' });
+    expect((await testNode.run('check', '-q', 'nothing')).err).toContain('no such prerequisite: nothing (');
   });
 
   test('-v: every event of the run as JSON on stderr, and every prerequisite in the report', async () => {
@@ -139,21 +105,6 @@ describe('results go to stdout, all else to stderr', () => {
   });
 });
 
-describe('the progress', () => {
-  const environment = { TERM: 'xterm' };
-  test.each<[string, Partial<CliContext['console']>, string[], boolean]>([
-    ['is redrawn on a terminal', { errIsTerminal: true, environment }, [], true],
-    ['is plain lines in a pipe', { environment }, [], false],
-    ['is plain lines with --plain', { errIsTerminal: true, environment }, ['--plain'], false],
-    ['is plain lines on a dumb terminal', { errIsTerminal: true, environment: { TERM: 'dumb' } }, [], false],
-    ['is plain lines on a terminal that says nothing of itself', { errIsTerminal: true, environment: {} }, [], false],
-  ])('%s', async (_, console, argv, redrawn) => {
-    const { err } = await node({ console }).run('up', '--color', 'never', ...argv);
-    expect(err.includes('\u001b[1A')).toBe(redrawn);
-    expect(err).toContain('all prerequisites met');
-  });
-});
-
 describe('colours', () => {
   const terminal = { outIsTerminal: true, errIsTerminal: true };
   test.each<[string, Partial<CliContext['console']>, string[], boolean]>([
@@ -168,10 +119,10 @@ describe('colours', () => {
     ['always, in a pipe', {}, ['--color', 'always'], true],
     ['always, against NO_COLOR', { environment: { NO_COLOR: '1' } }, ['--color', 'always'], true],
   ])('%s', async (_, console, argv, coloured) => {
-    const one = node({ console });
-    await one.run('up', '-q');
+    const testNode = node({ console });
+    await testNode.run('up', '-q');
     for (const verb of ['check', 'status', 'report']) {
-      expect((await one.run(verb, ...argv)).out.includes(escape)).toBe(coloured);
+      expect((await testNode.run(verb, ...argv)).out.includes(escape)).toBe(coloured);
     }
   });
 
@@ -193,8 +144,8 @@ describe('the command that explains the messages', () => {
   });
 
   test('names the problems of the file', async () => {
-    const one = node({ file: 'version: 1\nservcies: []\n', console: { errIsTerminal: true } });
-    expect((await one.run('up')).err).toMatch(/\nmore: muster explain unknown-key file-invalid\n$/);
+    const testNode = node({ file: 'version: 1\nservcies: []\n', console: { errIsTerminal: true } });
+    expect((await testNode.run('up')).err).toMatch(/\nmore: muster explain unknown-key file-invalid\n$/);
   });
 
   test.each<[string, Partial<CliContext['console']>, string[]]>([

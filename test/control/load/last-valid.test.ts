@@ -13,16 +13,16 @@ function machine(options: { readonly file?: string } = {}) {
   const common = { tellConsole: (line: string) => Promise.resolve(void told.push(line)) };
   let trigger: 'boot' | 'manual' = 'manual';
   const identity = () => ({ host: 'n1', bootId: 'b', trigger, pid: 401, version: '0.1.0' });
-  const one = node({ ...options, tree, system: { ...common, identity } });
-  const { files } = one.world.host;
+  const testNode = node({ ...options, tree, system: { ...common, identity } });
+  const { files } = testNode.world.host;
   const run = (by: typeof trigger, ...argv: string[]) => {
     trigger = by;
-    return one.run(...argv);
+    return testNode.run(...argv);
   };
   return {
     tree,
     told,
-    one,
+    testNode,
     files,
     boot: () => run('boot', 'up'),
     byHand: (...argv: string[]) => run('manual', ...argv),
@@ -49,7 +49,7 @@ test('a valid file that was used is kept for root alone, and serves a boot that 
   expect((await byHand('status')).out).toMatch(/file: +1 problem: [^]*muster check/);
 });
 
-test('by hand a file with a typo does not run, whatever is kept', async () => {
+test('a manual run refuses an invalid file even if a valid copy is saved', async () => {
   const { files, byHand } = machine();
   await byHand('up');
   files.put(configFile, { text: typo });
@@ -69,8 +69,8 @@ test.each([
   expect(await boot()).toMatchObject({ code: 78 });
 });
 
-test('a drop-in that was deleted does not come back', async () => {
-  const { files, one, boot, byHand } = machine();
+test('a deleted fragment does not come back', async () => {
+  const { files, testNode, boot, byHand } = machine();
   files.put(dropIn, { text: 'prerequisites: { old: { path: /srv/gone } }\n' });
   files.put('/srv/gone');
   await byHand('up');
@@ -78,10 +78,10 @@ test('a drop-in that was deleted does not come back', async () => {
   files.remove(dropIn);
   files.put(configFile, { text: typo });
   expect((await boot()).code).toBe(0);
-  expect(one.locks.size).toBe(0);
+  expect(testNode.locks.size).toBe(0);
 });
 
-test('a boot whose file was deleted uses the last valid one, with the drop-ins that went with it', async () => {
+test('a boot whose file was deleted uses the last valid one, with its fragments', async () => {
   const { files, told, boot, byHand } = machine();
   files.put(dropIn, { text: 'prerequisites: { more: { path: /srv/ready } }\n' });
   await byHand('up');
@@ -100,7 +100,7 @@ test('a boot whose file was deleted ends with 78 if nothing was kept', async () 
   expect((await boot()).code).toBe(78);
 });
 
-test('no run fails where it cannot be kept', async () => {
+test('a run succeeds even if the copy cannot be saved', async () => {
   const tree = { ...memoryTree(), write: () => Promise.reject(new Error('ENOSPC')) };
   expect(await node({ file: oneFile, tree }).run('up')).toMatchObject({ code: 0 });
 });
