@@ -3,14 +3,14 @@ import { passedFiles } from './scripts/test-results.ts';
 import { isFull } from './test/harnesses/lab/debian-tree.ts';
 
 /** For what hangs, and not for what is slow on a machine with much else to do. */
-const patience = 300_000;
+const timeoutMs = 300_000;
 
 /** Managers and nodes mostly wait, and those of one file see nothing of another's. In one group, so that none waits for the last file of another tier. */
 const besideEachOther = {
   maxWorkers: isFull ? 4 : 3,
   sequence: { groupOrder: 1 },
-  testTimeout: patience,
-  hookTimeout: patience,
+  testTimeout: timeoutMs,
+  hookTimeout: timeoutMs,
 };
 
 /** lintian, the packers and pcs compute for long within a time limit, which they miss beside busy nodes. */
@@ -50,16 +50,16 @@ export default defineConfig({
           // To load everything anew for each file would take longer than all of the tests.
           isolate: false,
           maxWorkers: 2,
-          testTimeout: patience,
-          hookTimeout: patience,
+          testTimeout: timeoutMs,
+          hookTimeout: timeoutMs,
         },
       },
       {
         test: {
           name: 'browser',
           include: ['test/tiers/browser/**/*.test.ts'],
-          testTimeout: patience,
-          hookTimeout: patience,
+          testTimeout: timeoutMs,
+          hookTimeout: timeoutMs,
         },
       },
       {
@@ -104,8 +104,8 @@ export default defineConfig({
           // A guest mostly computes, and sometimes waits for minutes.
           maxWorkers: 3,
           sequence: { groupOrder: 3 },
-          testTimeout: 8 * patience,
-          hookTimeout: 8 * patience,
+          testTimeout: 8 * timeoutMs,
+          hookTimeout: 8 * timeoutMs,
         },
       },
       {
@@ -115,8 +115,8 @@ export default defineConfig({
           exclude: leftOut,
           maxWorkers: 1,
           sequence: { groupOrder: 2 },
-          testTimeout: patience,
-          hookTimeout: patience,
+          testTimeout: timeoutMs,
+          hookTimeout: timeoutMs,
         },
       },
     ],

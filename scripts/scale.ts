@@ -94,7 +94,7 @@ function wholeNumber(option: string, text: string, { least, most }: { least: num
 }
 
 function wayNamed(name: string): Way {
-  const way = ways.find(each => each.name === name);
-  if (way === undefined) throw new Error(`--ways: ${ways.map(each => each.name).join(', ')}, not ${name}`);
+  const way = ways.find(candidate => candidate.name === name);
+  if (way === undefined) throw new Error(`--ways: ${ways.map(candidate => candidate.name).join(', ')}, not ${name}`);
   return way;
 }

@@ -12,7 +12,7 @@ interface Component {
 /** muster itself, Node.js, and each npm package of which the bundle has code. */
 export async function copyrightFile(): Promise<string> {
   // One version of a package may be bundled from several folders.
-  const components = new Map((await bundledPackages()).map(component).map(each => [each.name, each])).values();
+  const components = new Map((await bundledPackages()).map(component).map(entry => [entry.name, entry])).values();
   const node = component(`node_modules/node-linux-${process.arch}`);
   const parts = [
     { name: 'muster', licence: 'MIT', text: read('LICENSE') },

@@ -47,8 +47,8 @@ function billOfMaterials({ architecture }: Release): string {
   );
   const isInside = (ref: string) => !foreign.some(component => component['bom-ref'] === ref);
   const components = bill.components
-    .filter(one => isInside(one['bom-ref']))
-    .map(one => ({ ...one, scope: 'required' }));
+    .filter(entry => isInside(entry['bom-ref']))
+    .map(entry => ({ ...entry, scope: 'required' }));
   const dependencies = bill.dependencies
     .filter(({ ref }) => isInside(ref))
     .map(({ ref, dependsOn }) => ({ ref, dependsOn: dependsOn?.filter(isInside) }));

@@ -37,9 +37,9 @@ export function releaseOf(version: string, machine: Architecture = ownArchitectu
 
 /** https://reproducible-builds.org/docs/source-date-epoch/, else the time of the last commit. */
 function sourceDate(): Date {
-  const given = process.env['SOURCE_DATE_EPOCH'];
-  const seconds = given === undefined ? commitTime() : Number(given);
-  if (!Number.isSafeInteger(seconds)) throw new Error(`SOURCE_DATE_EPOCH is ${given ?? ''}, not a number of seconds`);
+  const epoch = process.env['SOURCE_DATE_EPOCH'];
+  const seconds = epoch === undefined ? commitTime() : Number(epoch);
+  if (!Number.isSafeInteger(seconds)) throw new Error(`SOURCE_DATE_EPOCH is ${epoch ?? ''}, not a number of seconds`);
   return new Date(seconds * 1000);
 }
 

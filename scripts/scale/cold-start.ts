@@ -40,7 +40,7 @@ const cpuUsers = {
 } as const;
 type CpuUser = keyof typeof cpuUsers | 'all';
 
-const patience = 180_000;
+const timeoutMs = 180_000;
 /** A second in /proc/stat. */
 const clockTicks = 100;
 
@@ -91,12 +91,12 @@ export async function measureColdStart(lab: Lab, way: Way, suite: string): Promi
 
 async function untilItWaits(node: LabNode, { byMuster }: Way): Promise<void> {
   if (!byMuster) {
-    await node.waitForBoot(patience);
+    await node.waitForBoot(timeoutMs);
     return;
   }
   await poll(
     `muster waits on ${node.name}`,
-    patience,
+    timeoutMs,
     async () => (await node.read('/run/muster/state.json').catch(() => '')).includes('"corosync-config"'),
     200,
   );
@@ -107,7 +107,7 @@ async function untilIdle(lab: Lab): Promise<void> {
   let before = await cpuSeconds(lab);
   await poll(
     'the nodes have nothing to do',
-    patience,
+    timeoutMs,
     async () => {
       await sleep(2000);
       const now = await cpuSeconds(lab);
@@ -121,7 +121,7 @@ async function untilIdle(lab: Lab): Promise<void> {
 
 /** The moment at which all are; null: not in time. */
 async function allOnline(node: LabNode, count: number): Promise<number | null> {
-  const until = performance.now() + patience;
+  const until = performance.now() + timeoutMs;
   while (performance.now() < until) {
     const { stdout } = await node.exec(['crm_mon', '--one-shot', '--inactive', '--output-as=xml']);
     const online = stdout.match(/<node [^>]*online="true"[^>]*pending="false"/g) ?? [];
@@ -132,7 +132,7 @@ async function allOnline(node: LabNode, count: number): Promise<number | null> {
 }
 
 async function readyAt(node: LabNode): Promise<number> {
-  return (await node.waitForUnit('muster.service', 'active', patience)).activeEnter;
+  return (await node.waitForUnit('muster.service', 'active', timeoutMs)).activeEnter;
 }
 
 async function readLog(node: LabNode, nodes: number) {

@@ -21,7 +21,7 @@ const heads = [
 /** The median, and the least and the most where they differ; of starts that were not complete in time only how many. */
 export function scaleTable(starts: readonly ColdStart[]): string {
   const groups = Map.groupBy(starts, ({ nodes, way }) => `${nodes} ${way}`);
-  const rows = [...groups.values()].toSorted(([one], [other]) => (one?.nodes ?? 0) - (other?.nodes ?? 0)).map(row);
+  const rows = [...groups.values()].toSorted(([a], [b]) => (a?.nodes ?? 0) - (b?.nodes ?? 0)).map(row);
   return [heads, heads.map(() => '---'), ...rows].map(cells => `| ${cells.join(' | ')} |`).join('\n');
 }
 

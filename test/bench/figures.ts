@@ -31,7 +31,7 @@ export interface Check {
 /** Throws when nothing was measured: a budget that nobody tried is not kept. */
 export function summarise({ of, figure, values }: Series): Summary {
   if (values.length === 0 || !values.every(Number.isFinite)) throw new Error(`${of}, ${figure}: nothing was measured`);
-  const sorted = values.toSorted((one, other) => one - other);
+  const sorted = values.toSorted((a, b) => a - b);
   return {
     runs: sorted.length,
     median: percentile(sorted, 50),
@@ -49,17 +49,17 @@ function percentile(sorted: readonly number[], percent: number): number {
 }
 
 /** How many times as long the one takes as the other, by their medians. */
-export function ratio(one: Series, other: Series): number {
-  if (one.unit !== other.unit)
-    throw new Error(`${one.of} and ${other.of} are measured in ${one.unit} and ${other.unit}`);
-  return medianOf(one) / medianOf(other);
+export function ratio(series: Series, baseline: Series): number {
+  if (series.unit !== baseline.unit)
+    throw new Error(`${series.of} and ${baseline.of} are measured in ${series.unit} and ${baseline.unit}`);
+  return medianOf(series) / medianOf(baseline);
 }
 
 /** How much more the one takes than the other: the median of the differences within each round. */
-export function pairedDifference(one: Series, other: Series): number {
-  if (one.unit !== other.unit || one.values.length !== other.values.length)
-    throw new Error(`${one.of} and ${other.of} were not measured in pairs`);
-  return medianOf({ ...one, values: one.values.map((value, round) => value - (other.values[round] ?? NaN)) });
+export function pairedDifference(series: Series, baseline: Series): number {
+  if (series.unit !== baseline.unit || series.values.length !== baseline.values.length)
+    throw new Error(`${series.of} and ${baseline.of} were not measured in pairs`);
+  return medianOf({ ...series, values: series.values.map((value, round) => value - (baseline.values[round] ?? NaN)) });
 }
 
 /** Undefined where there is no limit. What is no number keeps no budget. */

@@ -20,7 +20,7 @@ export function switched(source: string, faults: readonly Fault[]): Switched {
   const apart = faults.filter(fault => {
     const place = placeOf(fault, source);
     // The last one is the innermost: they come in the order in which they begin.
-    const body = bodies.findLast(each => each.start <= place.start && place.end <= each.end);
+    const body = bodies.findLast(candidate => candidate.start <= place.start && place.end <= candidate.end);
     body?.faults.push(fault);
     return body === undefined;
   });

@@ -41,18 +41,18 @@ const isScenario = new Ajv({ allErrors: true }).compile(scenarioSchema());
 
 describe('what happened to people', () => {
   test.each(names)('%s', async name => {
-    const each = parse(readFileSync(`${folder}/${name}`, 'utf8')) as Case;
-    expect(each.source).not.toBe('');
-    isScenario({ scenario: 1, ...each.scenario });
+    const incident = parse(readFileSync(`${folder}/${name}`, 'utf8')) as Case;
+    expect(incident.source).not.toBe('');
+    isScenario({ scenario: 1, ...incident.scenario });
     expect(isScenario.errors).toBeNull();
-    const report = await play(each, { cast: forged });
+    const report = await play(incident, { cast: forged });
     expect(defectsOf(report.events)).toEqual([]);
-    expect(summary(report)).toEqual(each.expected);
+    expect(summary(report)).toEqual(incident.expected);
   });
 
   test.each(names)('%s ends the same with scripted conditions', async name => {
-    const each = parse(readFileSync(`${folder}/${name}`, 'utf8')) as Case;
-    const [real, scripted] = [await play(each, { cast: forged }), await play(each)];
+    const incident = parse(readFileSync(`${folder}/${name}`, 'utf8')) as Case;
+    const [real, scripted] = [await play(incident, { cast: forged }), await play(incident)];
     const essence = ({ outcome, exitCode, cluster, diagnosis, ...rest }: Report) => ({
       ...{ outcome, exitCode, cluster, cause: diagnosis?.cause?.code },
       findings: rest.findings.map(({ code }) => code),
@@ -91,8 +91,8 @@ function summary(report: Report): Expected {
     after: seconds(durationMs),
     heldUpBy: heldUpBy(report),
     why: reason,
-    ...(delayed.length > 0 ? { prerequisites: Object.fromEntries(delayed.map(each => [each.name, wait(each)])) } : {}),
-    services: Object.fromEntries(services.map(each => [each.unit.replace('.service', ''), life(each)])),
+    ...(delayed.length > 0 ? { prerequisites: Object.fromEntries(delayed.map(prerequisite => [prerequisite.name, wait(prerequisite)])) } : {}),
+    services: Object.fromEntries(services.map(service => [service.unit.replace('.service', ''), life(service)])),
     ...(states ? { cluster: states.filter(state => state !== false).join(', ') } : {}),
     ...(findings.length > 0 ? { findings: findings.map(({ code }) => code) } : {}),
   };
@@ -109,7 +109,7 @@ function heldUpBy({ prerequisites, services, durationMs }: Report): string {
     name: unit.replace('.service', ''),
     until: requestedMs === null ? 0 : (readyMs ?? durationMs) - requestedMs,
   }));
-  return (waits.length > 0 ? waits : took).toSorted((one, other) => other.until - one.until)[0]?.name ?? '';
+  return (waits.length > 0 ? waits : took).toSorted((a, b) => b.until - a.until)[0]?.name ?? '';
 }
 
 /** `late, waited 120s`, `met at 80s, lost twice` */

@@ -77,11 +77,11 @@ describe('what the schema refuses', () => {
   });
 
   it.each(bad.map(({ name }) => name).filter(name => !onlyMusterSees.includes(name)))('bad/%s.yaml', name => {
-    expect(accepts(bad.find(one => one.name === name)?.value)).toBe(false);
+    expect(accepts(bad.find(entry => entry.name === name)?.value)).toBe(false);
   });
 
   it.each(onlyMusterSees)('not bad/%s.yaml, which is wrong in a way that no schema can express', name => {
-    expect(accepts(bad.find(one => one.name === name)?.value)).toBe(true);
+    expect(accepts(bad.find(entry => entry.name === name)?.value)).toBe(true);
   });
 
   it.each<[string, unknown]>([
@@ -143,7 +143,7 @@ describe('the schema as such', () => {
     const { onUnmet } = schema['properties'] as Record<string, JsonSchema>;
     for (const field of [state, onUnmet]) {
       const meanings = (field?.['enumDescriptions'] ?? []) as unknown[];
-      expect(meanings.map(each => typeof each)).toEqual((field?.['enum'] as unknown[]).map(() => 'string'));
+      expect(meanings.map(meaning => typeof meaning)).toEqual((field?.['enum'] as unknown[]).map(() => 'string'));
     }
   });
 

@@ -29,10 +29,10 @@ export function configuration({
 }
 
 export function set(element: string, id: string, pairs: Pairs = {}): string {
-  const each = Object.entries(pairs).map(
+  const nvpairs = Object.entries(pairs).map(
     ([name, value], place) => `<nvpair id="${id}-${place}" name="${name}" value="${value}"/>`,
   );
-  return `<${element} id="${id}">${each.join('')}</${element}>`;
+  return `<${element} id="${id}">${nvpairs.join('')}</${element}>`;
 }
 
 export function service(id: string, meta: Pairs = {}, more = ''): string {

@@ -55,7 +55,7 @@ export const multicast = (votes = 2, bindnetaddr = '10.77.0.0') =>
   totem(ring(0, `		bindnetaddr: ${bindnetaddr}\n		mcastaddr: 239.20.30.40\n`)) + logging + quorum(votes);
 
 const members = ['10.77.0.11', '10.77.0.12', '10.77.0.13'].map(
-  each => `		member {\n			memberaddr: ${each}\n		}\n`,
+  address => `		member {\n			memberaddr: ${address}\n		}\n`,
 );
 export const memberLists =
   totem(ring(0, `${members.join('')}		bindnetaddr: 10.77.0.0\n`) + udpu) + logging + quorum(3);

@@ -3,7 +3,7 @@ import { execa } from 'execa';
 import { patience } from './poll.ts';
 
 export interface RunOptions {
-  /** Milliseconds until the command is killed; never less than `patience`. */
+  /** Milliseconds until the command is killed; never less than the minimum of poll.ts. */
   readonly timeout?: number;
   readonly input?: string;
 }

@@ -5,7 +5,7 @@ set -u
 trace=/run/trace
 units=(corosync pacemaker app db shop web needer)
 # In seconds, and only for what hangs.
-patience=60
+timeout_seconds=60
 
 # Reading a pipe that stays empty is a sleep without a process.
 exec {silence}<> <(:)
@@ -18,7 +18,7 @@ note() { # TYPE TEXT
 }
 
 wait_until() { # INTERVAL COMMAND...
-  local deadline=$((SECONDS + patience))
+  local deadline=$((SECONDS + timeout_seconds))
   until "${@:2}"; do
     [ $SECONDS -lt $deadline ] || return 1
     pause "$1"
@@ -42,7 +42,7 @@ reach() { # MOMENT
 }
 
 ask() {
-  timeout $patience systemctl "$@"
+  timeout $timeout_seconds systemctl "$@"
   [ $? != 124 ] || note stuck "systemctl $*"
 }
 

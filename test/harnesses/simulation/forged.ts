@@ -43,8 +43,8 @@ export function forged(stage: VirtualNode): FakePorts {
 function rehearsable(file: Config): Config {
   return {
     ...file,
-    prerequisites: file.prerequisites.map(each => ({ ...each, spec: withoutContents(each.spec) })),
-    services: file.services.map(each => ({ ...each, ready: each.ready && withoutContents(each.ready) })),
+    prerequisites: file.prerequisites.map(prerequisite => ({ ...prerequisite, spec: withoutContents(prerequisite.spec) })),
+    services: file.services.map(service => ({ ...service, ready: service.ready && withoutContents(service.ready) })),
   };
 }
 

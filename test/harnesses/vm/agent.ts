@@ -73,13 +73,13 @@ export class Agent {
   }
 
   /** Undefined without an answer in time. */
-  #ask(execute: string, given: object, timeout: number): Promise<Reply | undefined> {
+  #ask(execute: string, parameters: object, timeout: number): Promise<Reply | undefined> {
     if (!this.isOpen) return Promise.resolve(undefined);
     const id = (this.#lastId += 1);
     const { promise, resolve } = Promise.withResolvers<Reply | undefined>();
     const timer = setTimeout(() => resolve(undefined), timeout);
     this.#waiting.set(id, resolve);
-    this.#socket.write(`${JSON.stringify({ execute, arguments: given, id })}\n`);
+    this.#socket.write(`${JSON.stringify({ execute, arguments: parameters, id })}\n`);
     return promise.finally(() => {
       clearTimeout(timer);
       this.#waiting.delete(id);

@@ -38,11 +38,11 @@ describe('the peer runs pcs cluster stop, and later pcs cluster start', () => {
     lab = await Lab.create({ nodes: 2 });
     [peer, node] = [lab.node('n1'), lab.node('n2')];
     await node.write('/etc/systemd/system/app.service', usesClusterAfter('pacemaker.service'));
-    for (const each of lab.nodes) {
-      await killPcsdSoon(each);
-      await each.boot();
-      await each.execChecked(['chpasswd'], { input: 'hacluster:secret' });
-      await each.systemctl('enable', '--now', ...cluster);
+    for (const member of lab.nodes) {
+      await killPcsdSoon(member);
+      await member.boot();
+      await member.execChecked(['chpasswd'], { input: 'hacluster:secret' });
+      await member.systemctl('enable', '--now', ...cluster);
     }
     await node.systemctl('enable', 'app.service');
     await untilPeerSucceeds('pcs host auth n1 n2 -u hacluster -p secret');

@@ -21,7 +21,7 @@ describe('a node that boots without a carrier while its peer runs', () => {
   beforeAll(async () => {
     lab = await Lab.create({ nodes: 2, daemons: 'dummy-pcsd' });
     node = lab.node('n1');
-    for (const each of lab.nodes) await deploy(each, { config: 'version: 1\nservices: [corosync, pacemaker]\n' });
+    for (const member of lab.nodes) await deploy(member, { config: 'version: 1\nservices: [corosync, pacemaker]\n' });
     await lab.node('n2').boot();
     await awaitBootRun(lab.node('n2'));
   });

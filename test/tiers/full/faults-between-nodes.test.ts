@@ -44,7 +44,7 @@ describe('a ring that is cut', () => {
     lab = await Lab.create({ nodes: 2, daemons: 'dummy-pcsd' });
     node = lab.node('n1');
     await deploy(node, { config: 'version: 1\nstack: { settle: 1s }\n', atBoot: false });
-    await Promise.all(lab.nodes.map(one => one.boot()));
+    await Promise.all(lab.nodes.map(member => member.boot()));
     await Promise.all(lab.nodes.map(start));
     await seesBoth(node);
     await node.systemctl('stop', ...daemons);
@@ -93,8 +93,8 @@ describe('a peer that fences this node while it waits', () => {
     [node, peer] = [lab.node('n1'), lab.node('n2')];
     await deploy(node, { config: 'version: 1\nprerequisites: { go: { path: /var/go } }\n' });
     await installFenceAgent(peer);
-    for (const one of lab.nodes) await withoutWaitForAll(one);
-    await Promise.all(lab.nodes.map(one => one.boot()));
+    for (const member of lab.nodes) await withoutWaitForAll(member);
+    await Promise.all(lab.nodes.map(member => member.boot()));
     await waits();
     await start(peer);
     await poll('the peer is there', 30_000, async () =>

@@ -202,8 +202,8 @@ describe('a node of three that was started by a site script', () => {
         .replace('timeout: 1min', 'timeout: 1s'),
     });
     const others = lab.nodes.filter(({ name }) => name !== 'n1');
-    await Promise.all(others.map(one => one.boot()));
-    await Promise.all(others.map(one => one.systemctl('start', 'corosync', 'pacemaker', 'pcsd')));
+    await Promise.all(others.map(peer => peer.boot()));
+    await Promise.all(others.map(peer => peer.systemctl('start', 'corosync', 'pacemaker', 'pcsd')));
     await poll('the cluster of the others', 30_000, async () =>
       (await lab.node('n2').execChecked(['crm_mon', '-1'])).match(/Online: .*\bn2 n3\b/),
     );

@@ -16,10 +16,10 @@ describe.each(suites)('two nodes with the pcs of %s', suite => {
     [node, peer] = [lab.node('n1'), lab.node('n2')];
     await deploy(node, { config: 'version: 1\n', atBoot: false });
     await Promise.all(
-      lab.nodes.map(async each => {
-        await each.boot();
-        await each.execChecked(['chpasswd'], { input: 'hacluster:secret' });
-        await each.systemctl('start', 'pcsd.service');
+      lab.nodes.map(async member => {
+        await member.boot();
+        await member.execChecked(['chpasswd'], { input: 'hacluster:secret' });
+        await member.systemctl('start', 'pcsd.service');
       }),
     );
     await peer.write(confPath, (await peer.read(confPath)).replace('two_node: 1', 'two_node: 1\n  wait_for_all: 0'));

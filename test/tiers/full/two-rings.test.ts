@@ -37,7 +37,7 @@ describe('three nodes on two rings', () => {
     const { stdout, stderr } = await n1.muster(['check', '--format', 'json'], { timeout: 60_000 });
     if (stdout === '') throw new Error(stderr);
     const told = JSON.parse(stdout) as { readonly prerequisites: readonly Checked[] };
-    return name => told.prerequisites.find(each => each.name === name);
+    return name => told.prerequisites.find(prerequisite => prerequisite.name === name);
   }
 
   it('see each other on both, and on the one that is left when a cable is cut', async () => {

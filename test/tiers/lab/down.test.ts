@@ -27,8 +27,8 @@ const onlyOnFirst = `<rsc_location id="where" rsc="slow" node="n1" score="100"/>
 describe.each(inTurn(suites))('muster down on a cluster of three, %s', suite => {
   let lab: Lab;
   const node = (name: string) => lab.node(name);
-  const down = (one: LabNode, ...options: string[]) => one.muster(['down', ...options], { timeout: 120_000 });
-  const activeState = async (one: LabNode, unit: string) => (await one.unit(`${unit}.service`)).activeState;
+  const down = (member: LabNode, ...options: string[]) => member.muster(['down', ...options], { timeout: 120_000 });
+  const activeState = async (member: LabNode, unit: string) => (await member.unit(`${unit}.service`)).activeState;
   const online = (count: number) =>
     poll(`${count} nodes online`, 60_000, async () => {
       const { stdout } = await node('n2').exec(['crm_mon', '--one-shot', '--output-as=xml']);
@@ -37,12 +37,12 @@ describe.each(inTurn(suites))('muster down on a cluster of three, %s', suite => 
 
   beforeAll(async () => {
     lab = await Lab.create({ nodes: 3, suite, daemons: 'dummy-pcsd' });
-    for (const one of lab.nodes) {
-      await deploy(one, { config: 'version: 1\n', atBoot: false });
-      await one.write('/usr/lib/ocf/resource.d/lab/slow', agent, 0o755);
+    for (const member of lab.nodes) {
+      await deploy(member, { config: 'version: 1\n', atBoot: false });
+      await member.write('/usr/lib/ocf/resource.d/lab/slow', agent, 0o755);
     }
-    await Promise.all(lab.nodes.map(one => one.boot()));
-    await Promise.all(lab.nodes.map(one => one.systemctl('start', 'corosync', 'pacemaker', 'pcsd')));
+    await Promise.all(lab.nodes.map(member => member.boot()));
+    await Promise.all(lab.nodes.map(member => member.systemctl('start', 'corosync', 'pacemaker', 'pcsd')));
     await online(3);
     await node('n1').execChecked(['cibadmin', '--create', '--scope', 'resources', '--xml-text', resources]);
     await node('n1').execChecked(['cibadmin', '--create', '--scope', 'constraints', '--xml-text', onlyOnFirst]);
@@ -82,7 +82,7 @@ describe.each(inTurn(suites))('muster down on a cluster of three, %s', suite => 
     expect(corosync?.activeExit).toBeGreaterThanOrEqual(pacemaker?.inactiveEnter ?? Infinity);
     await poll('another node runs it', 20_000, async () => {
       const found = await Promise.all(['n2', 'n3'].map(name => node(name).exec(['ls', '/run/slow-resource'])));
-      return found.some(each => each.exitCode === 0);
+      return found.some(result => result.exitCode === 0);
     });
     expect((await down(node('n1'))).stderr).toMatch(/^nothing to stop, /);
   });

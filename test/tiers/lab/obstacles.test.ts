@@ -18,7 +18,7 @@ async function has(node: LabNode, code: string): Promise<string> {
   let last: StatusDocument | undefined;
   const isSo = async () => {
     last = JSON.parse((await node.muster(['status', '--format', 'json'])).stdout) as StatusDocument;
-    return last.headline?.word === 'READY' && last.obstacles.map(one => one.code).join() === code;
+    return last.headline?.word === 'READY' && last.obstacles.map(obstacle => obstacle.code).join() === code;
   };
   await poll(`"${code}" on ${node.name}`, 90_000, isSo, 500).catch((error: unknown) => {
     throw new Error(JSON.stringify(last?.headline), { cause: error });

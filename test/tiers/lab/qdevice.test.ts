@@ -48,7 +48,7 @@ describe.each(inTurn(suites))('two nodes with a quorum device on a third, %s', s
     await lab.node('n2').write('/etc/corosync/corosync.conf', conf);
     const server = lab.node('n3');
     await server.write('/etc/default/corosync-qnetd', 'COROSYNC_QNETD_OPTIONS="-s off"\n');
-    await Promise.all(lab.nodes.map(one => one.boot()));
+    await Promise.all(lab.nodes.map(member => member.boot()));
     await server.systemctl('start', 'corosync-qnetd');
   });
   afterAll(() => lab.down());
@@ -123,7 +123,7 @@ describe.each(inTurn(suites))('two nodes with a quorum device on a third, %s', s
 
   it.runIf(isFull)('proves the vote of a device that wants certificates, and ends degraded without one', async () => {
     const server = lab.node('n3');
-    const shell = (one: LabNode, script: string) => one.execChecked(['sh', '-c', script], { timeout: 60_000 });
+    const shell = (member: LabNode, script: string) => member.execChecked(['sh', '-c', script], { timeout: 60_000 });
     const copy = async (from: LabNode, source: string, target: string) =>
       shell(
         node === from ? server : node,

@@ -39,8 +39,8 @@ describe('--recover of a stalled corosync while the peer fences this node', () =
     [node, peer] = [lab.node('n1'), lab.node('n2')];
     await deploy(node, { config: 'version: 1\nimplicit: false\n', atBoot: false });
     await installFenceAgent(peer);
-    for (const one of lab.nodes) await withoutWaitForAll(one);
-    await Promise.all(lab.nodes.map(one => one.boot()));
+    for (const member of lab.nodes) await withoutWaitForAll(member);
+    await Promise.all(lab.nodes.map(member => member.boot()));
     await peer.systemctl('start', ...daemons);
     await node.systemctl('start', ...daemons, 'pcsd');
     await bothOnline();

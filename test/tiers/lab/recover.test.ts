@@ -27,8 +27,8 @@ describe.each(inTurn(suites))('recovery by hand on one of two nodes, %s', suite 
     lab = await Lab.create({ nodes: 2, suite, daemons: 'dummy-pcsd' });
     node = lab.node('n1');
     await deploy(node, { config: 'version: 1\nimplicit: false\n', atBoot: false });
-    await Promise.all(lab.nodes.map(one => one.boot()));
-    await Promise.all(lab.nodes.map(one => one.systemctl('start', 'corosync', 'pacemaker', 'pcsd')));
+    await Promise.all(lab.nodes.map(member => member.boot()));
+    await Promise.all(lab.nodes.map(member => member.systemctl('start', 'corosync', 'pacemaker', 'pcsd')));
   }, 60_000);
   beforeEach(bothOnline, 100_000);
   afterEach(async () => {

@@ -51,7 +51,7 @@ describe.each(inTurn(suites))('a remote node of a one-node cluster, %s', suite =
     await member.write('/etc/corosync/corosync.conf', corosyncConf(1));
     await member.write(key, 'secret\n'.repeat(100));
     await deploy(node, { config, atBoot: false });
-    await Promise.all(lab.nodes.map(one => one.boot()));
+    await Promise.all(lab.nodes.map(member => member.boot()));
     await member.systemctl('start', 'corosync', 'pacemaker');
   });
   afterAll(() => lab.down());

@@ -119,7 +119,7 @@ describe.each(contractSuites)('by hand and in the boot unit of %s', suite => {
       '[Service]\nExecStart=/opt/muster-src/bin/node /root/server.mjs\n',
     );
     await node.write('/root/server.mjs', serve);
-    await Promise.all(lab.nodes.map(each => each.boot()));
+    await Promise.all(lab.nodes.map(member => member.boot()));
     await node.waitForBoot();
     await node.execChecked(['sh', '-c', arrange], { timeout: 120_000 });
     await startNameServer(node, { 'nas.example.com': '10.9.0.5' });

@@ -61,8 +61,8 @@ describe.each(inTurn(contractSuites.filter(suite => suite !== 'bookworm-backport
     await eventually(async () => expect((await statusOf(n1)).health).toBe('OK'));
   });
 
-  it.for(played(quiet))('no alarm for $title', async one => {
-    await arrange(one);
+  it.for(played(quiet))('no alarm for $title', async quietCase => {
+    await arrange(quietCase);
     const { obstacles, health, headline } = await eventually(async () => {
       const status = await statusOf(n1);
       expect(status.daemons.map(({ ready }) => ready)).toEqual([true, true]);

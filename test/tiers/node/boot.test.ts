@@ -65,7 +65,7 @@ describe('a node that boots with late prerequisites', () => {
   });
 
   it('reports the same order as systemd', () => {
-    const bySystemd = cluster.toSorted((one, other) => units[one].inactiveExit - units[other].inactiveExit);
+    const bySystemd = cluster.toSorted((a, b) => units[a].inactiveExit - units[b].inactiveExit);
     expect(orderBy(report, 'requestedMs')).toEqual(bySystemd);
     expect(orderBy(report, 'activeMs')).toEqual(
       cluster.toSorted((a, b) => units[a].activeEnter - units[b].activeEnter),

@@ -34,7 +34,7 @@ describe('what the kernel and the bus tell of', () => {
     [node, other] = [lab.node('n1'), lab.node('n2')];
     await deploy(node, { config, atBoot: false });
     await node.write('/etc/systemd/system/app.service', '[Service]\nExecStart=sleep infinity\n');
-    await Promise.all(lab.nodes.map(each => each.boot()));
+    await Promise.all(lab.nodes.map(member => member.boot()));
     await node.waitForBoot();
     await execute('mkdir -p /srv/replaced/below /srv/mounted');
     run = await HandRun.start(node);

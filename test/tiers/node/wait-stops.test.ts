@@ -16,7 +16,7 @@ import {
   signalMain,
 } from './support/waiting-node.ts';
 
-/** A stop that hangs also returns, once systemd has lost its patience. */
+/** A stop that hangs also returns, after systemd's timeout. */
 async function stop(node: LabNode, command: string): Promise<void> {
   await node.execChecked(['sh', '-ec', command]);
   expect(await node.journal(gateUnit)).not.toContain('timed out');

@@ -22,7 +22,7 @@ interface Answer {
 }
 
 /** How long an answer may take on a machine with much else to do. */
-const patience = 30_000;
+const timeoutMs = 30_000;
 
 export class Chromium implements AsyncDisposable {
   /** What the page complained of, and each address that it asked for, since it was opened. */
@@ -118,7 +118,7 @@ export class Chromium implements AsyncDisposable {
     const id = (this.#last += 1);
     const { promise, resolve, reject } = Promise.withResolvers<Answer>();
     this.#waiting.set(id, resolve);
-    const timer = setTimeout(() => reject(new Error(`chromium does not answer to ${method}`)), patience);
+    const timer = setTimeout(() => reject(new Error(`chromium does not answer to ${method}`)), timeoutMs);
     const message = { id, method, params, ...(this.#session === undefined ? {} : { sessionId: this.#session }) };
     (this.#process.stdio[3] as Writable).write(`${JSON.stringify(message)}\0`);
     const { result = {}, error } = await promise.finally(() => clearTimeout(timer));
@@ -128,7 +128,7 @@ export class Chromium implements AsyncDisposable {
 
   #hear(method: string): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<undefined>();
-    const timer = setTimeout(() => reject(new Error(`${method} does not come`)), patience);
+    const timer = setTimeout(() => reject(new Error(`${method} does not come`)), timeoutMs);
     this.#heard.set(method, () => resolve(undefined));
     return promise.finally(() => clearTimeout(timer));
   }

@@ -38,10 +38,10 @@ export async function followAdvice(code: string, trial: Trial): Promise<void> {
   const { arrange, file = usualFile, shows = /^/, steps, ...options } = trial;
   await using lab = await Lab.create({ suite: 'trixie', daemons: 'dummy-pcsd', ...options });
   const node = lab.node('n1');
-  for (const each of lab.nodes) {
-    await deploy(each, { config: 'version: 1\n', atBoot: false });
-    await each.boot();
-    await each.waitForBoot();
+  for (const member of lab.nodes) {
+    await deploy(member, { config: 'version: 1\n', atBoot: false });
+    await member.boot();
+    await member.waitForBoot();
   }
   const act = (action: Action) => (typeof action === 'string' ? run(node, action) : action(lab));
   await act('cp -a /etc/corosync /root/working');

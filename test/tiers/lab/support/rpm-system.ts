@@ -42,7 +42,7 @@ export function buildSystemPackage(folder: string, { systemd, dbus, symbols }: R
   ];
   const spec = join(folder, 'system.spec');
   const tags = ['Name: system', 'Version: 1', 'Release: 1', 'Summary: -', 'License: -', 'BuildArch: noarch'];
-  const lines = [...tags, ...provides.map(each => `Provides: ${each}`), '%description', '%files', ''];
+  const lines = [...tags, ...provides.map(capability => `Provides: ${capability}`), '%description', '%files', ''];
   writeFileSync(spec, lines.join('\n'));
   const defines = ['_topdir', '_rpmdir', '_dbpath'].flatMap(macro => ['--define', `${macro} ${folder}/build`]);
   execFileSync('rpmbuild', ['--quiet', '-bb', ...defines, spec], { stdio: 'ignore' });

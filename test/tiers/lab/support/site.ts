@@ -101,7 +101,7 @@ export function serviceOf(report: Report, unit: string): Report['services'][numb
 export function orderBy(report: Report, step: 'requestedMs' | 'activeMs' | 'readyMs'): string[] {
   return report.services
     .filter(service => service[step] !== null)
-    .toSorted((one, other) => (one[step] ?? 0) - (other[step] ?? 0))
+    .toSorted((a, b) => (a[step] ?? 0) - (b[step] ?? 0))
     .map(({ unit }) => unit);
 }
 

@@ -15,10 +15,10 @@ export const mapOf = ({ wwid }: Lun): string => `/dev/disk/by-id/dm-uuid-mpath-$
 type Pairs = Readonly<Record<string, string>>;
 
 function pairs(set: string, id: string, values: Pairs): string {
-  const each = Object.entries(values).map(
+  const nvpairs = Object.entries(values).map(
     ([name, value]) => `<nvpair id="${id}-${name}" name="${name}" value="${value}"/>`,
   );
-  return `<${set} id="${id}">${each.join('')}</${set}>`;
+  return `<${set} id="${id}">${nvpairs.join('')}</${set}>`;
 }
 
 /** `agent` is `ocf:heartbeat:Filesystem` or `stonith:fence_sbd`. */

@@ -54,7 +54,7 @@ function append(path: string, text: string, afterwards?: string): Steps {
 
 function removePackage(name: string, ...dependents: readonly string[]): Steps {
   const names = [name, ...dependents];
-  const records = names.map(each => `/var/lib/dpkg/info/${each}.*`).join(' ');
+  const records = names.map(packageName => `/var/lib/dpkg/info/${packageName}.*`).join(' ');
   const files = `$(dpkg -L ${names.join(' ')} | while read -r file; do [ ! -f "$file" ] || echo "$file"; done) ${records} /var/lib/dpkg/status`;
   return {
     apply: `tar -cf /root/${name}.tar ${files}; dpkg --remove ${names.join(' ')}`,

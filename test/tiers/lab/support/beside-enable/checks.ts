@@ -47,9 +47,9 @@ export function startInOrder(...names: readonly string[]): Check {
 /** On muster's node the first became active before the second. */
 export function activeBefore(first: string, second: string): Check {
   return async muster => {
-    const [one, other] = await Promise.all([muster.unit(first), muster.unit(second)]);
-    expect([one.activeState, other.activeState]).toEqual(['active', 'active']);
-    expect(one.activeEnter, `${first} before ${second}`).toBeLessThan(other.activeEnter);
+    const [earlier, later] = await Promise.all([muster.unit(first), muster.unit(second)]);
+    expect([earlier.activeState, later.activeState]).toEqual(['active', 'active']);
+    expect(earlier.activeEnter, `${first} before ${second}`).toBeLessThan(later.activeEnter);
   };
 }
 

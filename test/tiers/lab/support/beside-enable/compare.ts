@@ -13,7 +13,7 @@ import { expectLoudFallback, expectNoFallback } from './loudness.ts';
 import { clusterOf, faultsOf, stateOf, type NodeState } from './node-state.ts';
 
 /** For what hangs. A node that has come to rest is judged at once. */
-const patience = 120_000;
+const timeoutMs = 120_000;
 
 function suitesFor({ suites = [defaultSuite] }: Life): readonly Suite[] {
   return inTurn(suites.filter(suite => contractSuites.includes(suite)));
@@ -50,10 +50,10 @@ export function compareBesideEnable(lives: readonly Life[]): void {
       if (ownFault !== undefined) return;
       [plain, muster] = labs.map(lab => lab.node('n1')) as [LabNode, LabNode];
       await both(setUp(plain, life, 'enable'), setUp(muster, life, 'muster'));
-    }, 3 * patience);
+    }, 3 * timeoutMs);
     afterAll(() => Promise.all(labs.map(lab => lab.down())));
 
-    it.for(life.events)('$title', { timeout: 2 * patience }, async (event, { skip }) => {
+    it.for(life.events)('$title', { timeout: 2 * timeoutMs }, async (event, { skip }) => {
       skip(ownFault !== undefined, ownFault);
       const [beside, end] = await both(happenAsExpected(plain, life, event), happen(muster, life, event, 'muster'));
       if (!beside || !end) return skip(ownFault);
@@ -97,12 +97,12 @@ async function setUp(node: LabNode, life: Life, way: Way): Promise<void> {
   await node.boot();
   const enabled = [...units, ...Object.keys(site)];
   await node.execChecked(['sh', '-ec', `${sanReturns}\n${arrange}\nsystemctl enable ${enabled.join(' ')}`], {
-    timeout: patience,
+    timeout: timeoutMs,
   });
   if (way === 'muster') {
     const { exitCode, stderr } = await (install === undefined
       ? node.installMuster()
-      : node.exec(['sh', '-ec', install], { timeout: patience }));
+      : node.exec(['sh', '-ec', install], { timeout: timeoutMs }));
     if (exitCode !== 0) throw new Error(`muster is not installed: ${stderr}`);
   }
   await node.waitForBoot();
@@ -124,7 +124,7 @@ async function rest(node: LabNode, life: Life, event: Event): Promise<NodeState>
     state = await stateOf(node, life, event);
     return state.pending.length === 0 && isDeepStrictEqual(state, before) && state;
   };
-  return await poll('it is at rest', patience, isAtRest, 200).catch(async (error: unknown) => {
+  return await poll('it is at rest', timeoutMs, isAtRest, 200).catch(async (error: unknown) => {
     if (state === undefined) throw error;
     // The summary of a test run shows only the first line.
     throw new Error(`${String(error)}; pending: ${state.pending.join(', ')}\n${await tell(node, state)}`, {

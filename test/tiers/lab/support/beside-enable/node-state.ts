@@ -50,14 +50,14 @@ export function clusterOf({ active, hasPacemaker }: NodeState): 'up' | 'down' | 
   return hasPacemaker ? 'alone' : 'up';
 }
 
-/** What is worse about `one` than about `other`. */
-export function faultsOf(one: NodeState, other: NodeState, { wanted, corosyncMayRun }: Wish): string[] {
-  const lacks = other.active.filter(unit => !one.active.includes(unit));
-  const surplus = one.active.filter(unit => !other.active.includes(unit));
-  const differing = Object.keys(other.site).filter(unit => one.site[unit] !== other.site[unit]);
+/** What is worse about `state` than about `other`. */
+export function faultsOf(state: NodeState, other: NodeState, { wanted, corosyncMayRun }: Wish): string[] {
+  const lacks = other.active.filter(unit => !state.active.includes(unit));
+  const surplus = state.active.filter(unit => !other.active.includes(unit));
+  const differing = Object.keys(other.site).filter(unit => state.site[unit] !== other.site[unit]);
   return [
-    ...differing.map(unit => `${unit} is ${one.site[unit]} and not ${other.site[unit]}`),
-    ...(clusterOf(one) === 'alone' && !corosyncMayRun ? ['corosync is alone'] : []),
+    ...differing.map(unit => `${unit} is ${state.site[unit]} and not ${other.site[unit]}`),
+    ...(clusterOf(state) === 'alone' && !corosyncMayRun ? ['corosync is alone'] : []),
     ...lacks.filter(unit => wanted === 'up' || !members.includes(unit)).map(unit => `${unit} is not active`),
     ...(wanted === 'down' ? surplus.filter(unit => members.includes(unit)).map(unit => `${unit} is active`) : []),
   ];
