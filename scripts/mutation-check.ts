@@ -36,7 +36,7 @@ async function main(args: readonly string[]): Promise<void> {
   console.log(`${'(no fault)'.padEnd(width)} ${inSeconds(performance.now() - began)}`);
 
   const unnoticed = new Set(chosen);
-  const tell = (fault: Fault, { noticed, milliseconds }: Result): void => {
+  const printResult = (fault: Fault, { noticed, milliseconds }: Result): void => {
     if (noticed === undefined) return;
     unnoticed.delete(fault);
     console.log(`${fault.name.padEnd(width)} ${inSeconds(milliseconds)}  ${fault.test}: ${noticed}`);
@@ -45,10 +45,10 @@ async function main(args: readonly string[]): Promise<void> {
   const byFile = new Map(together.map(fault => [writeTests(copy, fault), fault]));
   await tests.run([...byFile.keys()], (file, result) => {
     const fault = byFile.get(file);
-    if (fault) tell(fault, result);
+    if (fault) printResult(fault, result);
   });
   // Those that can have no switch, and those that only an error outside of any test may tell of.
-  for (const fault of [...unnoticed]) tell(fault, await runAlone(tests, copy, fault));
+  for (const fault of [...unnoticed]) printResult(fault, await runAlone(tests, copy, fault));
 
   for (const { name, test, means } of unnoticed) console.log(`${name.padEnd(width)} NOT NOTICED by ${test}: ${means}`);
   const noticed = chosen.length - unnoticed.size;

@@ -58,7 +58,7 @@ describe('the document of a benchmark', () => {
     });
   });
 
-  it('passes only when every bench came to its end and kept every budget', () => {
+  it('passes only if every benchmark finished within its budgets', () => {
     const kept = entryOf(bench, { series: [], checks: measured.checks.slice(0, 1) });
     const broken = failedEntry(bench, new Error('the node did not boot'));
     expect(documentWith(kept).passed).toBe(true);
@@ -95,7 +95,7 @@ reaction: how soon
     );
   });
 
-  it('says why a bench came to no end', () => {
+  it('says why a benchmark did not finish', () => {
     expect(renderEntry(failedEntry(bench, new Error('the node did not boot')))).toContain(
       'FAIL  it came to no end: the node did not boot',
     );

@@ -34,7 +34,12 @@ export interface BenchEntry {
 
 export function entryOf(bench: { readonly name: string; readonly title: string }, measured: Measured): BenchEntry {
   const { name, title } = bench;
-  const series = measured.series.map(samples => ({ of: samples.of, figure: samples.figure, unit: samples.unit, ...summarise(samples) }));
+  const series = measured.series.map(samples => ({
+    of: samples.of,
+    figure: samples.figure,
+    unit: samples.unit,
+    ...summarise(samples),
+  }));
   const checks = measured.checks.map(({ what, value, unit, ...limits }) => ({
     what,
     value,

@@ -27,7 +27,7 @@ describe('a series', () => {
     expect(values).toEqual([100, 9, 20]);
   });
 
-  it.each([[[]], [[1, NaN]], [[Infinity]]])('of %j proves nothing', values => {
+  it.each([[[]], [[1, NaN]], [[Infinity]]])('of %j is rejected', values => {
     expect(() => summarise(series(values))).toThrow('one, f: nothing was measured');
   });
 });
@@ -37,7 +37,7 @@ describe('a ratio', () => {
     expect(ratio(series([3, 900, 3]), series([2, 2, 2]))).toBe(1.5);
   });
 
-  it('is not made of different things', () => {
+  it('rejects series that are not comparable', () => {
     expect(() => ratio(series([1]), series([1], 'MB'))).toThrow('ms and MB');
   });
 });

@@ -10,7 +10,7 @@ export interface Result {
   readonly milliseconds: number;
 }
 
-type Tell = (file: string, result: Result) => void;
+type ResultListener = (file: string, result: Result) => void;
 
 /** Runs files of tests one after the other, all in one process, which loads each file of the source once. */
 export class OneProcess {
@@ -40,12 +40,12 @@ export class OneProcess {
     this.#vitest.invalidateFile(path);
   }
 
-  /** By file. `tell` hears of each as it ends. */
-  async run(files: readonly string[], tell?: Tell): Promise<ReadonlyMap<string, Result>> {
+  /** By file. `onResult` is called for each as it ends. */
+  async run(files: readonly string[], onResult?: ResultListener): Promise<ReadonlyMap<string, Result>> {
     const results = new Map<string, Result>();
-    this.#progress.tell = (file, result) => {
+    this.#progress.onResult = (file, result) => {
       results.set(file, result);
-      tell?.(file, result);
+      onResult?.(file, result);
     };
     this.#vitest.clearSpecificationsCache();
     for (let left = files; left.length > 0;) {
@@ -67,7 +67,7 @@ export class OneProcess {
 
 /** Of the file that is being run. */
 class Progress implements Reporter {
-  tell: Tell = () => undefined;
+  onResult: ResultListener = () => undefined;
   hangs: () => void = () => undefined;
   #current: { readonly file: string; readonly since: number; readonly timer: NodeJS.Timeout } | undefined;
 
@@ -85,6 +85,6 @@ class Progress implements Reporter {
     if (!current) return;
     this.#current = undefined;
     clearTimeout(current.timer);
-    this.tell(current.file, { noticed, milliseconds: performance.now() - current.since });
+    this.onResult(current.file, { noticed, milliseconds: performance.now() - current.since });
   }
 }

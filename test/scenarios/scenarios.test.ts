@@ -39,7 +39,7 @@ const names = readdirSync(folder).filter(name => name.endsWith('.yaml'));
 
 const isScenario = new Ajv({ allErrors: true }).compile(scenarioSchema());
 
-describe('what happened to people', () => {
+describe('real incidents', () => {
   test.each(names)('%s', async name => {
     const incident = parse(readFileSync(`${folder}/${name}`, 'utf8')) as Case;
     expect(incident.source).not.toBe('');
@@ -91,7 +91,9 @@ function summary(report: Report): Expected {
     after: seconds(durationMs),
     heldUpBy: heldUpBy(report),
     why: reason,
-    ...(delayed.length > 0 ? { prerequisites: Object.fromEntries(delayed.map(prerequisite => [prerequisite.name, wait(prerequisite)])) } : {}),
+    ...(delayed.length > 0
+      ? { prerequisites: Object.fromEntries(delayed.map(prerequisite => [prerequisite.name, wait(prerequisite)])) }
+      : {}),
     services: Object.fromEntries(services.map(service => [service.unit.replace('.service', ''), life(service)])),
     ...(states ? { cluster: states.filter(state => state !== false).join(', ') } : {}),
     ...(findings.length > 0 ? { findings: findings.map(({ code }) => code) } : {}),

@@ -29,7 +29,7 @@ function accepts(value: unknown): boolean {
   return validate(value) === true;
 }
 
-describe('what the schema takes', () => {
+describe('the schema accepts', () => {
   it.each(yamlFiles('examples'))('examples/%s', name => {
     expect([accepts(valueOf(read(`examples/${name}`))), validate.errors]).toEqual([true, null]);
   });
@@ -70,7 +70,7 @@ const onlyMusterSees = [
   'yaml-1-1',
 ];
 
-describe('what the schema refuses', () => {
+describe('the schema rejects', () => {
   const bad = yamlFiles('test/config/bad').flatMap(name => {
     const value = valueOf(read(`test/config/bad/${name}`));
     return value === undefined ? [] : [{ name: name.replace('.yaml', ''), value }];
@@ -106,7 +106,7 @@ describe('what the schema refuses', () => {
   });
 });
 
-describe('the schema as such', () => {
+describe('the schema', () => {
   it('is a valid one of draft 7', () => {
     expect(new Ajv().validateSchema(schema)).toBe(true);
   });

@@ -25,7 +25,7 @@ test('all of the program compiles there, not only what a start needs', () => {
   expect(execFileSync(oldestNode, ['--no-lazy', muster.program, '--version'], { encoding: 'utf8' })).toMatch(/^\d/);
 });
 
-test.each(['22.11.0', '20.19.2', '12.22.12'])('Node.js %s is told in one line what is needed', version => {
+test.each(['22.11.0', '20.19.2', '12.22.12'])('Node.js %s prints one line that names the required version', version => {
   const other = `for (const [of, name, value] of [[process.versions, 'node', '${version}'], [process, 'version', 'v${version}']])
     Object.defineProperty(of, name, { value });`;
   const { code, out, err } = muster.shell(
@@ -34,7 +34,7 @@ test.each(['22.11.0', '20.19.2', '12.22.12'])('Node.js %s is told in one line wh
   expect([code, out, err]).toEqual([1, '', `muster: Node.js ${oldest} or newer is needed, this is v${version}\n`]);
 });
 
-test('one of 2020 can read the file, and so comes to say it', () => {
+test('the bundle parses as JavaScript of 2020, so an old Node.js reaches the version check', () => {
   const text = readFileSync(muster.program, 'utf8');
   expect(() => parse(text, { ecmaVersion: 2020, sourceType: 'module', allowHashBang: true })).not.toThrow();
 });

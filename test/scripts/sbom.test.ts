@@ -95,7 +95,7 @@ describe('the list of what is in the bundle', () => {
     }
   });
 
-  it('tells nothing of the machine that built it', () => {
+  it('reveals nothing about the build machine', () => {
     expect(text).not.toContain(project);
     expect(text.match(/https?:\/\/[^"]*/g)).toEqual(['http://cyclonedx.org/schema/bom-1.5.schema.json']);
   });

@@ -53,7 +53,7 @@ export const waiting: Bench = {
   },
 };
 
-/** Returns the milliseconds of CPU that muster-fallback.service uses in a minute, once the boot has ended without the cluster. */
+/** Returns the milliseconds of CPU that muster-fallback.service uses in a minute, once the jobs are parked. */
 async function fallbackCpu(seconds: number): Promise<number> {
   await using lab = await Lab.create({ daemons: 'dummy' });
   const node = lab.node('n1');

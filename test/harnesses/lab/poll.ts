@@ -9,19 +9,19 @@ function pauseAfter(lookMs: number): number {
 }
 
 /**
- * Looks every few milliseconds until `look` gives something other than undefined or false.
+ * Looks every few milliseconds until `check` gives something other than undefined or false.
  * Use it for what has no event.
  */
 export async function poll<Found>(
   what: string,
   timeout: number,
-  look: () => Promise<Found | undefined | false> | Found | undefined | false,
+  check: () => Promise<Found | undefined | false> | Found | undefined | false,
   every = 10,
 ): Promise<Found> {
   const deadline = performance.now() + Math.max(timeout, patience);
   for (;;) {
     const began = performance.now();
-    const found = await look();
+    const found = await check();
     if (found !== undefined && found !== false) return found;
     const ended = performance.now();
     if (ended > deadline) throw new Error(`still not after ${Math.max(timeout, patience)} ms: ${what}`);

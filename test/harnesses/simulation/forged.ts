@@ -43,7 +43,10 @@ export function forged(stage: VirtualNode): FakePorts {
 function rehearsable(file: Config): Config {
   return {
     ...file,
-    prerequisites: file.prerequisites.map(prerequisite => ({ ...prerequisite, spec: withoutContents(prerequisite.spec) })),
+    prerequisites: file.prerequisites.map(prerequisite => ({
+      ...prerequisite,
+      spec: withoutContents(prerequisite.spec),
+    })),
     services: file.services.map(service => ({ ...service, ready: service.ready && withoutContents(service.ready) })),
   };
 }

@@ -94,7 +94,7 @@ export function createVirtualFiles(): VirtualFiles {
   const watches = new Set<{ readonly path: string; readonly changed: () => void }>();
 
   const spaces = new Map<string, Space>();
-  let tells = true;
+  let notifiesWatchers = true;
 
   function find(path: string): VirtualFile | undefined {
     const found = known.get(path) ?? gone(path);
@@ -118,7 +118,7 @@ export function createVirtualFiles(): VirtualFiles {
 
   function set(path: string, state: Known): void {
     known.set(path, state);
-    for (const watch of tells ? [...watches] : []) {
+    for (const watch of notifiesWatchers ? [...watches] : []) {
       const isBelow = watch.path.endsWith('/*') && path.startsWith(watch.path.slice(0, -1));
       if (isBelow || watch.path === path || watch.path.startsWith(`${path}/`)) watch.changed();
     }
@@ -139,7 +139,7 @@ export function createVirtualFiles(): VirtualFiles {
       return Promise.resolve();
     },
     fail: (path, message) => set(path, { error: message }),
-    tellChanges: on => void (tells = on),
+    tellChanges: on => void (notifiesWatchers = on),
     text(path) {
       const state = known.get(path);
       return state && 'there' in state ? state.there?.text : undefined;
@@ -165,8 +165,8 @@ export function createVirtualFiles(): VirtualFiles {
   };
 }
 
-function attempt<Value>(look: () => Value): Promise<Value> {
-  return Promise.resolve().then(look);
+function attempt<Value>(read: () => Value): Promise<Value> {
+  return Promise.resolve().then(read);
 }
 
 function toEntry(file: VirtualFile | undefined): FileEntry | undefined {

@@ -72,7 +72,7 @@ describe('virtual clock', () => {
     await expect(clock.run(failing)).rejects.toThrow('no luck');
   });
 
-  it('names the time and what is waited for when nothing can settle the promise', async () => {
+  it('names the time and the pending work when nothing can settle the promise', async () => {
     const clock = createVirtualClock();
     void clock.sleep(1500, never);
     const stuck = clock.run(new Promise(() => undefined), { describe: () => 'corosync.service' });
@@ -81,7 +81,7 @@ describe('virtual clock', () => {
     );
   });
 
-  it('takes a loop without end for a deadlock', async () => {
+  it('treats an endless loop as a deadlock', async () => {
     const clock = createVirtualClock();
     const abort = new AbortController();
     const forEver = async (): Promise<never> => {

@@ -21,13 +21,13 @@ describe('virtual commands', () => {
     expect([clock.now(), result]).toEqual([1000, expect.objectContaining({ timedOut: true, exitCode: undefined })]);
   });
 
-  it('throw what no script knows', async () => {
+  it('throw for a command that is not scripted', async () => {
     const { commands } = createVirtualHost();
     await expect(commands.run(['rm', '-r'], limits)).rejects.toThrow('virtual commands: unexpected `rm -r`');
     expect(() => commands.follow(['ip', 'rule'], () => undefined, never)).toThrow('unexpected `ip rule` to follow');
   });
 
-  it('tell lines to all who follow, until abort or the end', async () => {
+  it('stream lines to all followers, until abort or exit', async () => {
     const { commands } = createVirtualHost();
     const stream = commands.stream(['watch']);
     const lines: string[] = [];
@@ -77,7 +77,7 @@ describe('virtual files', () => {
     expect(await files.entry('/dev/mapper/data')).toMatchObject({ type: 'symlink', target: '/dev/dm-0', owner: 0 });
   });
 
-  it('throw what nobody has said anything about, and what was said to fail', async () => {
+  it('throw for a path that is not set up, or is set up to fail', async () => {
     const { files } = createVirtualHost();
     files.put('/etc/known');
     await expect(files.type('/etc/unknown')).rejects.toThrow('virtual files: unexpected look at /etc/unknown');
@@ -104,7 +104,7 @@ describe('virtual network', () => {
     expect(await network.getLocal({ socket: '/run/pcsd.socket' }, '/', 1000, never)).toEqual({ status: 200 });
   });
 
-  it('throws what no script knows', async () => {
+  it('throws for a request that is not scripted', async () => {
     const { network } = createVirtualHost();
     await expect(network.connect({ path: '/run/x' }, 1, never)).rejects.toThrow('unexpected connection to /run/x');
     const asking = network.getLocal({ tlsPort: 2224, host: '::1' }, '/', 1, never);

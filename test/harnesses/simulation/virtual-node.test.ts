@@ -23,11 +23,11 @@ function trace({ clock, systemd }: ReturnType<typeof boot>, ...units: string[]) 
   const last = new Map<string, string>();
   const controller = new AbortController();
   for (const unit of units) {
-    const tell = ({ activeState }: UnitState) => {
+    const recordState = ({ activeState }: UnitState) => {
       if (last.get(unit) !== activeState) lines.push(`${clock.now()} ${unit} ${activeState}`);
       last.set(unit, activeState);
     };
-    systemd.watch(unit, tell, controller.signal);
+    systemd.watch(unit, recordState, controller.signal);
   }
   return { lines: () => lines };
 }
@@ -134,7 +134,7 @@ describe('what happens to a virtual unit', () => {
     expect((await node.systemd.details('corosync.service')).service?.restarts).toBe(1);
   });
 
-  it('is told late when signals are slow, and not at all when the bus went away meanwhile', async () => {
+  it('is signalled late when signals are slow, and never if the bus was lost meanwhile', async () => {
     const node = boot(simple('a.service'), simple('b.service'));
     const traced = trace(node, 'a.service', 'b.service');
     await node.clock.advance(0);

@@ -26,7 +26,7 @@ test('the log of a node has its memberships, when it saw all, and how often it w
   });
 });
 
-test('a node that never saw all others has no such moment', () => {
+test('a node that never saw all peers has no time of full membership', () => {
   expect(readMembershipLog(lines, 5).completeAt).toBeUndefined();
   expect(readMembershipLog([], 4)).toEqual({ rings: [], completeAt: undefined, elected: 0, starved: 0 });
 });

@@ -24,22 +24,22 @@ afterAll(async () => {
 });
 
 /** Shows the picture of a run; resolves with its address. */
-async function show(name: string, form: 'svg' | 'html', look: Look): Promise<string> {
+async function show(name: string, form: 'svg' | 'html', viewport: Look): Promise<string> {
   const report = reportOf(pictured[name] ?? [], 2900);
   const file = join(folder, `${name.replaceAll(' ', '-')}.${form}`);
   await writeFile(file, form === 'svg' ? renderSvg(report) : renderHtml(report));
   const address = pathToFileURL(file).href;
-  await browser.open(address, look);
+  await browser.open(address, viewport);
   return address;
 }
 
 const wide: Look = { width: 1280, scheme: 'light' };
-const looks: readonly Look[] = [wide, { ...wide, scheme: 'dark' }, { width: 400, scheme: 'light' }];
+const viewports: readonly Look[] = [wide, { ...wide, scheme: 'dark' }, { width: 400, scheme: 'light' }];
 const background = 'getComputedStyle(document.body).backgroundColor';
 
 describe.each(Object.keys(pictured))('the HTML of a run: %s', name => {
-  it.each(looks)('fits $width px, $scheme, asks for nothing and complains of nothing', async look => {
-    const address = await show(name, 'html', look);
+  it.each(viewports)('fits $width px, $scheme, without network requests or console errors', async viewport => {
+    const address = await show(name, 'html', viewport);
     expect(await browser.evaluate(pageTrouble)).toEqual([]);
     expect(await browser.evaluate(svgTextTrouble)).toEqual([]);
     expect({ requests: browser.requests, complaints: browser.complaints }).toEqual({
@@ -56,7 +56,7 @@ describe.each(Object.keys(pictured))('the HTML of a run: %s', name => {
 });
 
 describe.each(Object.keys(pictured))('the SVG of a run: %s', name => {
-  it('is drawn whole: no text is cut or lies upon another, no shape reaches out', async () => {
+  it('has no clipped or overlapping text, and no shape outside the picture', async () => {
     const address = await show(name, 'svg', { ...wide, height: 2000 });
     expect(await browser.evaluate('document.documentElement.localName')).toBe('svg');
     expect(await browser.evaluate(svgTextTrouble)).toEqual([]);
@@ -66,12 +66,12 @@ describe.each(Object.keys(pictured))('the SVG of a run: %s', name => {
   });
 });
 
-describe('the schemes', () => {
+describe('the colour scheme', () => {
   const paper = "getComputedStyle(document.querySelector('.paper')).fill";
   it.each([
     ['light', 'rgb(255, 255, 255)'],
     ['dark', 'rgb(15, 20, 25)'],
-  ] as const)('%s is that of whoever looks', async (scheme, colour) => {
+  ] as const)('follows the preference for %s', async (scheme, colour) => {
     await show('slow SAN', 'html', { width: 1280, scheme });
     expect(await browser.evaluate(background)).toBe(colour);
     await show('slow SAN', 'svg', { width: 1280, scheme });
@@ -86,7 +86,7 @@ describe('the schemes', () => {
   });
 });
 
-test('the measures find what is cut, lies upon another or makes the page scroll', async () => {
+test('the geometry checks detect clipping, overlap and scrolling', async () => {
   const drawn = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 200 50" width="200" height="50"><g><rect x="190" width="20" height="9"/></g>
 <text x="10" y="20">one text</text><text x="30" y="22">two</text><text x="180" y="40">reaches out</text></svg>`;
   const svg = join(folder, 'wrong.svg');
@@ -141,17 +141,17 @@ test('a row of the picture leads to its details, and opens them', async () => {
   expect(await browser.evaluate(row)).toBe('corosync.service');
 });
 
-test('a screen reader is told of each row what became of it, and of the SVG what happened', async () => {
+test('a screen reader gets the result of each row and a summary of the SVG', async () => {
   await show('late', 'html', wide);
-  const told = await browser.accessible();
-  expect(told).toEqual(
+  const accessible = await browser.accessible();
+  expect(accessible).toEqual(
     expect.arrayContaining([expect.stringMatching(/^heading: .*LATE/), expect.stringMatching(/san\s*not met in 2min/)]),
   );
   await show('late', 'svg', wide);
   expect(await browser.accessible()).toContainEqual(expect.stringMatching(/^(image|img): LATE after 2min/));
 });
 
-test('what a node is called changes nothing of the page', async () => {
+test('a node name cannot inject markup into the page', async () => {
   await show('hostile', 'html', wide);
   expect(await browser.evaluate('document.title')).toMatch(/^LATE /);
   expect(await browser.evaluate("document.querySelectorAll('script, img').length")).toBe(0);

@@ -15,7 +15,7 @@ describe('the Ansible role', () => {
   let lab: Lab;
   let running: unknown;
 
-  const onEach = <Value>(look: (node: LabNode) => Promise<Value>) => Promise.all(lab.nodes.map(look));
+  const onEach = <Value>(read: (node: LabNode) => Promise<Value>) => Promise.all(lab.nodes.map(read));
   const processes = () =>
     onEach(async node => (await node.units(...cluster)).map(({ mainPid, invocationId }) => [mainPid, invocationId]));
   const atBoot = () =>
@@ -112,12 +112,12 @@ describe('the Ansible role', () => {
   ])(
     'stops at the first node whose file %s: its old file stays, and the next node is not touched',
     slow,
-    async (_, wrong, said) => {
+    async (_, wrong, expected) => {
       const before = await files();
       const { n1, n2 } = { n1: site({ more: { path: '/etc' } })['n1']!, n2: site(wrong)['n2']! };
       const { exitCode, stdout, changed } = await rollOut(lab, { n2, n1 });
       expect(exitCode).not.toBe(0);
-      expect(stdout).toContain(said);
+      expect(stdout).toContain(expected);
       expect(changed).toEqual({ n2: 0 });
       expect(await files()).toEqual(before);
       expect(await onEach(async node => (await node.exec(['ls', '/run/muster-candidate.yaml'])).exitCode)).toEqual([

@@ -8,7 +8,8 @@ describe('a node that boots without a carrier while its peer runs', () => {
   let lab: Lab;
   let node: LabNode;
 
-  const said = async (...args: string[]): Promise<string> => (await node.muster(args)).stdout.replaceAll(/\s+/g, ' ');
+  const runMuster = async (...args: string[]): Promise<string> =>
+    (await node.muster(args)).stdout.replaceAll(/\s+/g, ' ');
 
   async function bootUntilItWaits(): Promise<void> {
     await node.cut();
@@ -37,7 +38,7 @@ describe('a node that boots without a carrier while its peer runs', () => {
     const { events, cluster } = await readReport(node);
     expect(events).toContainEqual(expect.objectContaining({ type: 'carrier-wait-ended', isTimeOver: false }));
     expect(cluster?.quorate).toBe(true);
-    expect(await said('report', '-v')).toContain('carrier host0 has no carrier');
+    expect(await runMuster('report', '-v')).toContain('carrier host0 has no carrier');
     expect(await lab.node('n2').journal('muster.service')).not.toContain('carrier');
   });
 
@@ -49,8 +50,8 @@ describe('a node that boots without a carrier while its peer runs', () => {
     const { events, outcome, attempt } = await readReport(node);
     expect([outcome, attempt?.number]).toEqual(['ready', 2]);
     expect(events.find(event => event.type === 'carrier-awaited')?.limit ?? 0).toBeLessThan(14_500);
-    expect(await said('report')).toContain('host0 has no carrier, so this node cannot reach n2');
-    expect(await said('status', '--check')).toContain('host0 has no carrier');
+    expect(await runMuster('report')).toContain('host0 has no carrier, so this node cannot reach n2');
+    expect(await runMuster('status', '--check')).toContain('host0 has no carrier');
 
     await node.heal();
     await poll('it is quorate', patience, async () => (await node.exec(['corosync-quorumtool', '-s'])).exitCode === 0);
@@ -62,8 +63,10 @@ describe('a node that boots without a carrier while its peer runs', () => {
     await node.delAddress();
     const bridge = 'ip link add br0 up type bridge && ip link set host0 master br0';
     await node.execChecked(['sh', '-c', `${bridge} && ip address add ${node.address}/24 dev br0`]);
-    await poll('muster names the bridge', patience, async () => (await said('check')).includes('br0 has no carrier'));
+    await poll('muster names the bridge', patience, async () =>
+      (await runMuster('check')).includes('br0 has no carrier'),
+    );
     await node.heal();
-    await poll('the bridge has a carrier', patience, async () => !(await said('check')).includes('no carrier'));
+    await poll('the bridge has a carrier', patience, async () => !(await runMuster('check')).includes('no carrier'));
   });
 });

@@ -144,7 +144,7 @@ describe('a corosync that dies', () => {
 
   afterAll(() => lab.down());
 
-  it('is told at once and as such, not as a pacemaker that does not join', async () => {
+  it('is reported at once as dead, not as a pacemaker that does not join', async () => {
     const running = upByHand(node, config.replace('readyTimeout: 4s', 'readyTimeout: 1min'));
     await poll('corosync is ready', 60_000, async () =>
       (await node.read('/run/muster/state.json').catch(() => '')).includes('"service-ready"'),

@@ -108,7 +108,7 @@ describe('a peer that fences this node while it waits', () => {
   });
   afterAll(() => lab.down());
 
-  it('does not have it start anything: it waits again after the reset', async () => {
+  it('causes no start: the node waits again after the reset', async () => {
     await waits();
     expect(await clusterWasNeverStarted(node), await story(node)).toBe(true);
     expect((await node.muster(['report'])).stdout).toMatch(/^IN PROGRESS /);

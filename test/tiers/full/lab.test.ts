@@ -104,7 +104,7 @@ describe('a node', () => {
     expect(await node.execChecked(['cat', '/etc/from-before'])).toBe('written while off');
   });
 
-  test('tells how a command ended', async () => {
+  test('returns how a command ended', async () => {
     const node = lab.node('n1');
     const script = 'cat; echo oh >&2; exit 3';
     expect(await node.exec(['sh', '-c', script], { input: 'given' })).toMatchObject({

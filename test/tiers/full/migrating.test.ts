@@ -120,7 +120,7 @@ describe('a node that was started by', () => {
   const findings = async (node: LabNode) =>
     (JSON.parse((await node.muster(['plan', '--format', 'json'])).stdout) as { findings: SavedFinding[] }).findings;
 
-  it.each(oldWays)('$title: the plan tells of it', async ({ name, findings: expected }) => {
+  it.each(oldWays)('$title: muster plan reports it', async ({ name, findings: expected }) => {
     const found = await findings(lab.node(name));
     for (const { code, message } of expected)
       expect(found).toContainEqual(

@@ -46,11 +46,11 @@ test('runs an agent and corosync -t only for their own inputs and for packages',
   expect(await runsAfter('touch /var/lib/dpkg/status')).toBe(2);
 });
 
-test('a sound node is OK and starts, from a memo that stays as it is', async () => {
+test('a healthy node is OK and will start, and its cache is not rewritten', async () => {
   expect(await statusOf(node)).toMatchObject({ health: 'OK', unchecked: [], nextBoot: { unknown: [] } });
-  const memo = await sh(node, 'cat /run/muster/checked.json');
+  const cache = await sh(node, 'cat /run/muster/checked.json');
   expect(await check()).not.toContain('not checked');
-  expect(await sh(node, 'cat /run/muster/checked.json')).toBe(memo);
+  expect(await sh(node, 'cat /run/muster/checked.json')).toBe(cache);
 });
 
 test('a time-out raises no alarm and clears none, and stops down --strict', async () => {

@@ -69,7 +69,7 @@ describe('the packages', () => {
     expect(pages).not.toContain('testing.md');
   });
 
-  it('have the same in them, but for what each distribution wants elsewhere', () => {
+  it('have the same files, except for the paths that differ by distribution', () => {
     const onlyDeb = new Set(filesOf('deb').map(path => path.replace(/\.md\.gz$/, '.md')));
     const both = filesOf('rpm').filter(path => onlyDeb.delete(path));
     expect(both).toEqual(
@@ -125,7 +125,7 @@ describe('the packages', () => {
     );
   });
 
-  it('belong to root, can be written by nobody else, and have one time', () => {
+  it('have files that root owns, that only root can write, and that share one timestamp', () => {
     const listed = run(
       'sh',
       '-c',
@@ -140,7 +140,7 @@ describe('the packages', () => {
     expect(new Set(rows.map(row => `${row[3] ?? ''} ${row[4] ?? ''}`)).size).toBe(1);
   });
 
-  it('say on which terms each part of the executable is used', () => {
+  it('state the licence of each part of the executable', () => {
     const copyright = run(
       'sh',
       '-c',

@@ -49,7 +49,7 @@ async function pausedAfter(moment: number): Promise<string> {
   return outcome;
 }
 
-it('ends also when it was held up for long at any moment of its start', { timeout: 120_000 }, async () => {
+it('the executable exits even after a long pause at any point of its startup', { timeout: 120_000 }, async () => {
   const began = performance.now();
   expect(await begin().over).toBe('ended');
   // All but the second of its deadline.

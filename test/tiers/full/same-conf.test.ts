@@ -33,12 +33,12 @@ describe.each(suites)('two nodes with the pcs of %s', suite => {
     expect(await found()).toEqual([]);
   });
 
-  it('are found to have another corosync.conf, by where it differs', async () => {
+  it('are reported with the place where their corosync.conf differs', async () => {
     await node.execChecked(['pcs', 'host', 'auth', 'n1', 'n2', '-u', 'hacluster', '-p', 'secret']);
     expect(await found()).toEqual([['corosync-conf-differs', expect.stringMatching(/n2.*quorum\.wait_for_all/)]]);
   });
 
-  it('are in order once pcs has sent it to all', async () => {
+  it('have no finding once pcs has synced the file', async () => {
     await node.execChecked(['pcs', 'cluster', 'sync', 'corosync']);
     expect(await found()).toEqual([]);
   });

@@ -35,7 +35,7 @@ describe.each(inTurn(suites))('three nodes of %s', suite => {
 
   const up = async (node: LabNode, file = config) => {
     const run = await upByHand(node, file);
-    return { ...run, told: `${run.progress}\n${await story(node)}` };
+    return { ...run, details: `${run.progress}\n${await story(node)}` };
   };
   /** A node that starts slowly may call an election before it hears of the others: then the DC moves. */
   const dcOf = async (node: LabNode) => {
@@ -50,49 +50,55 @@ describe.each(inTurn(suites))('three nodes of %s', suite => {
   };
 
   it('the first one: ready, not quorate, and nothing is said of wait_for_all', async () => {
-    const { report, told } = await up(n1);
-    expect(report, told).toMatchObject({ outcome: 'ready', cluster: { quorate: false, waitForAll: false, dc: 'n1' } });
+    const { report, details } = await up(n1);
+    expect(report, details).toMatchObject({
+      outcome: 'ready',
+      cluster: { quorate: false, waitForAll: false, dc: 'n1' },
+    });
     expect(serviceOf(report, 'corosync.service').detail).toBe('in the membership (1 node), not quorate');
     expect(serviceOf(report, 'pacemaker.service').detail).toMatch(/^node n1 is online/);
     expect(report.diagnosis).toBeNull();
     expect(await startsOf(n1, 'corosync.service')).toBe(1);
   });
 
-  it('the first one, when quorum is asked for: nobody else is there, and that is what is told', async () => {
-    const { report, exitCode, told } = await up(n1, asksForQuorum);
-    expect(exitCode, told).toBe(1);
-    expect(report.reason, told).toMatch(
+  it('the first one, when quorum is required: reports that no peer is there', async () => {
+    const { report, exitCode, details } = await up(n1, asksForQuorum);
+    expect(exitCode, details).toBe(1);
+    expect(report.reason, details).toMatch(
       /^corosync\.service does not work, because .*in the membership \(1 node\), not quorate$/,
     );
-    expect(report.diagnosis?.cause?.code, told).toBe('peers-unreachable');
+    expect(report.diagnosis?.cause?.code, details).toBe('peers-unreachable');
     expect(await startsOf(n1, 'corosync.service')).toBe(1);
   });
 
   it('the second one brings the quorum', async () => {
-    const { report, told } = await up(n2, asksForQuorum.replace('3s', '30s'));
-    expect(report, told).toMatchObject({ outcome: 'ready', cluster: { quorate: true, dc: await dcOf(n1) } });
+    const { report, details } = await up(n2, asksForQuorum.replace('3s', '30s'));
+    expect(report, details).toMatchObject({ outcome: 'ready', cluster: { quorate: true, dc: await dcOf(n1) } });
     expect(serviceOf(report, 'corosync.service').detail).toBe('in the membership (2 nodes), quorate');
     const first = await up(n1);
-    expect(first.report, first.told).toMatchObject({ outcome: 'ready', cluster: { quorate: true } });
+    expect(first.report, first.details).toMatchObject({ outcome: 'ready', cluster: { quorate: true } });
   });
 
   it('the third one joins a running cluster', async () => {
-    const { report, told } = await up(n3);
+    const { report, details } = await up(n3);
     const dc = await dcOf(n1);
-    expect(report, told).toMatchObject({ outcome: 'ready', cluster: { quorate: true, dc } });
+    expect(report, details).toMatchObject({ outcome: 'ready', cluster: { quorate: true, dc } });
     expect(serviceOf(report, 'corosync.service').detail).toBe('in the membership (3 nodes), quorate');
     expect(serviceOf(report, 'pacemaker.service').detail).toBe(`node n3 is online; DC is ${dc}`);
   });
 
-  it('of two that survive both are ready and quorate; the last one is ready and not', async () => {
+  it('two survivors are ready and quorate; a single survivor is ready without quorum', async () => {
     await n1.crash();
     await seesNodes(n3, 2);
     const two = await up(n3);
-    expect(two.report, two.told).toMatchObject({ outcome: 'ready', cluster: { quorate: true } });
+    expect(two.report, two.details).toMatchObject({ outcome: 'ready', cluster: { quorate: true } });
     await n2.crash();
     await seesNodes(n3, 1);
     const last = await up(n3);
-    expect(last.report, last.told).toMatchObject({ outcome: 'ready', cluster: { quorate: false, waitForAll: false } });
+    expect(last.report, last.details).toMatchObject({
+      outcome: 'ready',
+      cluster: { quorate: false, waitForAll: false },
+    });
     expect(serviceOf(last.report, 'pacemaker.service').detail).toMatch(/^node n3 is online/);
     expect(await startsOf(n3, 'corosync.service')).toBe(1);
   });
@@ -100,8 +106,8 @@ describe.each(inTurn(suites))('three nodes of %s', suite => {
   it('one that comes back joins the last one: quorate again', async () => {
     await n1.boot();
     await n1.waitForBoot();
-    const { report, told } = await up(n1);
-    expect(report, told).toMatchObject({ outcome: 'ready', cluster: { quorate: true } });
+    const { report, details } = await up(n1);
+    expect(report, details).toMatchObject({ outcome: 'ready', cluster: { quorate: true } });
     expect(serviceOf(report, 'corosync.service').detail).toBe('in the membership (2 nodes), quorate');
   });
 });

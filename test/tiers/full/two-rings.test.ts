@@ -36,8 +36,8 @@ describe('three nodes on two rings', () => {
   async function check(): Promise<(name: string) => Checked | undefined> {
     const { stdout, stderr } = await n1.muster(['check', '--format', 'json'], { timeout: 60_000 });
     if (stdout === '') throw new Error(stderr);
-    const told = JSON.parse(stdout) as { readonly prerequisites: readonly Checked[] };
-    return name => told.prerequisites.find(prerequisite => prerequisite.name === name);
+    const parsed = JSON.parse(stdout) as { readonly prerequisites: readonly Checked[] };
+    return name => parsed.prerequisites.find(prerequisite => prerequisite.name === name);
   }
 
   it('see each other on both, and on the one that is left when a cable is cut', async () => {

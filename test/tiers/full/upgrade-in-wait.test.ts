@@ -89,7 +89,7 @@ describe.each(waits)('an upgrade of $version $when', wait => {
     await expectStartsAfter(node, 'multi-user.target', 'app.service');
   });
 
-  it.concurrent('lets the new program start all in order at the next attempt', async ({ node }) => {
+  it.concurrent('lets the new program start all in order at the next invocation', async ({ node }) => {
     await upgradeInWait(node, wait);
     await signalMain(node, 'muster.service', 'KILL');
     await untilNextAttempt(node);

@@ -9,9 +9,10 @@ describe('what muster says of a wait', () => {
   let lab: Lab;
   let node: LabNode;
 
-  const said = async (...args: string[]): Promise<string> => (await node.muster(args)).stdout.replaceAll(/\s+/g, ' ');
+  const runMuster = async (...args: string[]): Promise<string> =>
+    (await node.muster(args)).stdout.replaceAll(/\s+/g, ' ');
   const untilStatus = (words: RegExp): Promise<boolean> =>
-    poll(`the status matches ${words.source}`, patience, async () => words.test(await said('status')));
+    poll(`the status matches ${words.source}`, patience, async () => words.test(await runMuster('status')));
 
   async function boot(fields: string): Promise<void> {
     const entries = 'prerequisites: { store: { path: /srv/store }, etc: { path: /etc } }';
@@ -33,26 +34,28 @@ describe('what muster says of a wait', () => {
 
     const bypass = 'something else started the cluster without store (required)';
     expect(await node.journal('muster.service')).toContain(`because ${bypass}`);
-    expect(await said('report')).toMatch(/missing: store \(required\) .* waited: \S+ for store.* script: muster plan/);
+    expect(await runMuster('report')).toMatch(
+      /missing: store \(required\) .* waited: \S+ for store.* script: muster plan/,
+    );
     await node.write('/srv/store', '');
-    expect(await said('status')).toContain(`until: ${bypass}`);
+    expect(await runMuster('status')).toContain(`until: ${bypass}`);
   });
 
   it('credits the prerequisite, and not the muster up that took the wait over', async () => {
     await boot('');
     await untilWaitIsRecorded(node);
-    const byHand = said('up');
+    const byHand = runMuster('up');
     await untilStatus(/by hand.*store does not exist/);
     await node.write('/srv/store', '');
     expect(await byHand).toContain('until: store was met');
   });
 
-  it('does not take a second attempt for a wait of minutes', async () => {
+  it('does not report a second invocation as a wait of minutes', async () => {
     await boot('deadline: 3s\n');
     await poll('muster tries again', patience, async () => (await node.unit('muster.service')).restarts > 0);
     await node.write('/srv/store', '');
     await node.waitForUnit('muster.service', 'active', patience);
-    expect(await said('status')).toContain('until: store was met');
-    expect(await said('plan', '--format', 'json')).not.toContain('waited minutes');
+    expect(await runMuster('status')).toContain('until: store was met');
+    expect(await runMuster('plan', '--format', 'json')).not.toContain('waited minutes');
   });
 });

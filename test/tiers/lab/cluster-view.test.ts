@@ -60,7 +60,7 @@ describe.each(inTurn(suites))('two nodes of %s that publish', suite => {
 
   const up = async (node: LabNode, text = config) => {
     const run = await upByHand(node, text);
-    return { ...run, told: `${run.progress}\n${await story(node)}` };
+    return { ...run, details: `${run.progress}\n${await story(node)}` };
   };
   const exists = async (node: LabNode, path: string) => (await node.exec(['ls', path])).exitCode === 0;
   const runsOn = (node: LabNode, other: LabNode) =>
@@ -85,8 +85,8 @@ describe.each(inTurn(suites))('two nodes of %s that publish', suite => {
 
   it('both show how muster ended on each, and what is unmet', async () => {
     const [first, second] = await Promise.all([up(n1), up(n2)]);
-    expect(first.report, first.told).toMatchObject({ outcome: 'degraded' });
-    expect(second.report, second.told).toMatchObject({ outcome: 'ready' });
+    expect(first.report, first.details).toMatchObject({ outcome: 'degraded' });
+    expect(second.report, second.details).toMatchObject({ outcome: 'ready' });
     for (const { report } of [first, second])
       expect(report.findings.map(({ code }) => code)).not.toContain('not-published');
     const nodes = [
@@ -113,8 +113,8 @@ describe.each(inTurn(suites))('two nodes of %s that publish', suite => {
     await create('constraints', preferred);
     await runsOn(n2, n1);
     await n1.execChecked(['touch', '/run/nas']);
-    const { report, told } = await up(n1);
-    expect(report, told).toMatchObject({ outcome: 'ready' });
+    const { report, details } = await up(n1);
+    expect(report, details).toMatchObject({ outcome: 'ready' });
     await runsOn(n1, n2);
   });
 
@@ -122,8 +122,8 @@ describe.each(inTurn(suites))('two nodes of %s that publish', suite => {
     await stopStack(n1);
     await runsOn(n2, n1);
     await n1.execChecked(['rm', '-f', '/run/nas', trace]);
-    const { report, told } = await up(n1);
-    expect(report, told).toMatchObject({ outcome: 'degraded' });
+    const { report, details } = await up(n1);
+    expect(report, details).toMatchObject({ outcome: 'degraded' });
     await new Promise(resolve => setTimeout(resolve, 3000));
     expect(await exists(n1, trace)).toBe(false);
     await runsOn(n2, n1);
@@ -151,11 +151,11 @@ describe.each(inTurn(suites))('two nodes of %s that publish', suite => {
       await n1.execChecked(['crm_standby', '--node', 'n1', '--update', 'on']);
       await runsOn(n2, n1);
       const running = await up(n1);
-      expect(running.report, running.told).toMatchObject({ outcome: 'ready', cluster: { standby: true } });
+      expect(running.report, running.details).toMatchObject({ outcome: 'ready', cluster: { standby: true } });
       await stopStack(n1);
       const waiting = config.replace('- pcsd', '- { unit: pcsd, ready: { resource: app, anywhere: true } }');
       const started = await up(n1, waiting);
-      expect(started.report, started.told).toMatchObject({ outcome: 'ready', cluster: { standby: false } });
+      expect(started.report, started.details).toMatchObject({ outcome: 'ready', cluster: { standby: false } });
       expect(started.report.findings.map(({ code }) => code)).toContain('standby-left');
       expect(serviceOf(started.report, 'pcsd.service').detail).toMatch(/^app is active on n[12]$/);
       await runsOn(n1, n2);
@@ -163,18 +163,18 @@ describe.each(inTurn(suites))('two nodes of %s that publish', suite => {
   );
 
   it.runIf(isFull)('a service after pacemaker is ready when the resource is active here', async () => {
-    const { report, told } = await up(n1, config.replace('- pcsd', '- { unit: pcsd, ready: { resource: app } }'));
-    expect(report, told).toMatchObject({ outcome: 'ready' });
+    const { report, details } = await up(n1, config.replace('- pcsd', '- { unit: pcsd, ready: { resource: app } }'));
+    expect(report, details).toMatchObject({ outcome: 'ready' });
     expect(serviceOf(report, 'pcsd.service').detail).toBe('app is active here (n1)');
   });
 
-  it.runIf(isFull)('standby: leave that does not help is said, and the run is ready all the same', async () => {
+  it.runIf(isFull)('an ineffective standby: leave is reported, and the run is still ready', async () => {
     await n2.execChecked(['crm_standby', '--node', 'n1', '--update', 'on']);
     await stopStack(n1);
     await n1.execChecked(['mv', '/usr/sbin/crm_attribute', '/usr/sbin/crm_attribute.away']);
-    const { report, told } = await up(n1);
+    const { report, details } = await up(n1);
     await n1.execChecked(['mv', '/usr/sbin/crm_attribute.away', '/usr/sbin/crm_attribute']);
-    expect(report, told).toMatchObject({ outcome: 'ready', cluster: { standby: true } });
+    expect(report, details).toMatchObject({ outcome: 'ready', cluster: { standby: true } });
     expect(report.findings.map(({ code }) => code)).toContain('standby-kept');
   });
 });

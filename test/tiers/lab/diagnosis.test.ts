@@ -88,32 +88,29 @@ describe.each(suites)('what keeps the stack of a %s node from coming up', suite 
     async ({ code, file, advises }) => {
       await node.execChecked(['sh', '-c', breaks[code]]);
       const { report, exitCode, progress } = await upByHand(node, file ?? config);
-      const told = `${progress}\n${JSON.stringify(report.diagnosis, null, 1)}\n${await story(node)}`;
-      expect(exitCode, told).toBe(1);
-      expect(report.diagnosis?.cause?.code, told).toBe(code);
-      expect(report.advice, told).toMatch(advises);
+      const details = `${progress}\n${JSON.stringify(report.diagnosis, null, 1)}\n${await story(node)}`;
+      expect(exitCode, details).toBe(1);
+      expect(report.diagnosis?.cause?.code, details).toBe(code);
+      expect(report.advice, details).toMatch(advises);
       const { stdout } = await node.muster(['report']);
       expect(stdout.slice(0, stdout.indexOf('  started:'))).toMatch(/^ {2}to do: /m);
       expect(stdout).toContain('\nDiagnosis\n');
     },
   );
 
-  it.runIf(isFull)(
-    'a corosync without a quorum provider: nobody waits for what cannot come, however much time there is',
-    async () => {
-      await node.execChecked(['sh', '-c', breaks['quorum-provider-missing']]);
-      const { report, progress } = await upByHand(node, 'version: 1\n');
-      const told = `${progress}\n${await story(node)}`;
-      expect(report.findings.map(({ code }) => code)).toContain('quorum-provider');
-      expect(report.diagnosis?.cause?.code, told).toBe('quorum-provider-missing');
-      expect(report.advice).toMatch(/corosync_votequorum.*; then: systemctl stop pacemaker corosync && muster up$/);
-      const corosync = serviceOf(report, 'corosync.service');
-      expect(corosync.detail, told).toMatch(/^it cannot become ready: corosync runs without votequorum/);
-      const failed = report.events.find(event => event.type === 'service-failed' && event.unit === 'corosync.service');
-      expect((failed?.at ?? Infinity) - (corosync.activeMs ?? 0), told).toBeLessThan(10_000);
-      expect(serviceOf(report, 'pacemaker.service')).toMatchObject({ state: 'active' });
-    },
-  );
+  it.runIf(isFull)('a corosync without a quorum provider fails without waiting for the timeout', async () => {
+    await node.execChecked(['sh', '-c', breaks['quorum-provider-missing']]);
+    const { report, progress } = await upByHand(node, 'version: 1\n');
+    const details = `${progress}\n${await story(node)}`;
+    expect(report.findings.map(({ code }) => code)).toContain('quorum-provider');
+    expect(report.diagnosis?.cause?.code, details).toBe('quorum-provider-missing');
+    expect(report.advice).toMatch(/corosync_votequorum.*; then: systemctl stop pacemaker corosync && muster up$/);
+    const corosync = serviceOf(report, 'corosync.service');
+    expect(corosync.detail, details).toMatch(/^it cannot become ready: corosync runs without votequorum/);
+    const failed = report.events.find(event => event.type === 'service-failed' && event.unit === 'corosync.service');
+    expect((failed?.at ?? Infinity) - (corosync.activeMs ?? 0), details).toBeLessThan(10_000);
+    expect(serviceOf(report, 'pacemaker.service')).toMatchObject({ state: 'active' });
+  });
 
   it('a corosync that hangs (SIGSTOP): its tools are given up, and the run ends', async () => {
     await node.execChecked(['sh', '-c', breaks['corosync-hangs']]);

@@ -67,7 +67,7 @@ describe('installing on a node whose daemons start by themselves', () => {
     expect((await node.exec(['ls', '/usr/local/sbin/muster', '/var/lib/muster/install.json'])).exitCode).not.toBe(0);
   });
 
-  it('stands in front of the daemons, disables only their timer, and restarts nothing', async () => {
+  it('puts muster before the daemons, disables only their timer, and restarts nothing', async () => {
     const running = await invocations();
     const { exitCode, stdout, stderr } = await node.installMuster();
     expect(exitCode, stderr).toBe(0);
@@ -169,7 +169,7 @@ describe('installing on a node whose daemons start by themselves', () => {
     },
   );
 
-  it('is taken back without a trace but for the administrator’s own file and the reports', async () => {
+  it('is uninstalled completely, except for the administrator’s own file and the reports', async () => {
     const running = await invocations();
     const { exitCode, stderr } = await ended(['uninstall']);
     expect(exitCode, stderr).toBe(0);

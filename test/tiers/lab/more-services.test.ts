@@ -16,7 +16,7 @@ ${app}`;
 const sbd =
   '[Unit]\nBefore=pacemaker.service\n[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sleep 35\nTimeoutStartSec=60\n[Install]\nRequiredBy=corosync.service\nRequiredBy=pacemaker.service\n';
 
-describe('more than the three on a real node', () => {
+describe('additional services on a real node', () => {
   let lab: Lab;
   let node: LabNode;
   const states = async () =>
@@ -34,7 +34,7 @@ describe('more than the three on a real node', () => {
   }, 60_000);
   afterAll(() => lab.down());
 
-  it('starts a service after them in order, and waits until it is ready', async () => {
+  it('start in order after the daemons, and muster waits until they are ready', async () => {
     const { exitCode, stderr } = await node.muster(['up']);
     expect(exitCode, stderr).toBe(0);
     const report = await readReport(node);
@@ -45,7 +45,7 @@ describe('more than the three on a real node', () => {
     expect(after!.inactiveExit).toBeGreaterThanOrEqual(pacemaker!.activeEnter);
   });
 
-  it('leaves the cluster up when such a service fails, and says that it works', async () => {
+  it('leave the cluster up when they fail, and the report says that it works', async () => {
     await node.write('/etc/muster/muster.yaml', config('  - { unit: app, attempts: 1 }\n'));
     expect((await node.muster(['up'])).exitCode).toBe(1);
     const { outcome, reason, advice } = await readReport(node);
@@ -59,7 +59,7 @@ describe('more than the three on a real node', () => {
   });
 
   it.runIf(isFull)(
-    'lets pacemaker wait for an sbd that sleeps longer than the deadline',
+    'include an sbd that sleeps beyond the deadline, for which pacemaker waits',
     async () => {
       await node.systemctl('stop', 'exporter', 'pacemaker', 'corosync');
       await node.write('/etc/muster/muster.yaml', 'version: 1\ndeadline: 5s\nservices: [corosync, pacemaker]\n');

@@ -29,7 +29,7 @@ describe('a node that is powered off', () => {
     await waitForLine(node, /go: not met/);
     expect(await node.poweroff(), await story(node)).toBeLessThan(atOnce);
     expect(await startedUnits(node)).toEqual([]);
-    expect(await told(node), await story(node)).toMatch(/the system is shutting down; nothing was started/);
+    expect(await describeNode(node), await story(node)).toMatch(/the system is shutting down; nothing was started/);
   });
 
   it('while a run by hand waits is off at once, and the run says why it ended', async () => {
@@ -40,8 +40,8 @@ describe('a node that is powered off', () => {
     await node.execChecked(['sh', '-c', '/usr/local/sbin/muster up >/var/log/by-hand 2>&1 &']);
     await poll('it waits', 10_000, async () => (await node.read('/var/log/by-hand')).includes('go: not met'));
     expect(await node.poweroff(), await story(node)).toBeLessThan(atOnce);
-    const told = await node.read('/var/log/by-hand');
-    expect(told, await story(node)).toContain('the system is shutting down; nothing was started');
+    const output = await node.read('/var/log/by-hand');
+    expect(output, await story(node)).toContain('the system is shutting down; nothing was started');
     expect(await startedUnits(node)).toEqual([]);
   });
 
@@ -53,7 +53,7 @@ describe('a node that is powered off', () => {
     await node.waitForUnit('corosync.service', 'activating');
     expect(await node.poweroff(), await story(node)).toBeLessThan(atOnce);
     expect(await startedUnits(node)).toEqual(['corosync.service']);
-    expect(await told(node), await story(node)).toMatch(
+    expect(await describeNode(node), await story(node)).toMatch(
       /the system is shutting down; requested but not up yet: corosync/,
     );
   });
@@ -72,7 +72,7 @@ async function startedUnits(node: LabNode): Promise<string[]> {
   return ['corosync.service', 'pacemaker.service', 'pcsd.service'].filter(unit => units.has(unit));
 }
 
-async function told(node: LabNode): Promise<string> {
+async function describeNode(node: LabNode): Promise<string> {
   return (await fromMuster(node)).map(({ message }) => message).join('\n');
 }
 

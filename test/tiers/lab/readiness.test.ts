@@ -31,24 +31,24 @@ describe.each(suites)('two nodes of %s', suite => {
 
   const up = async (node: LabNode) => {
     const run = await upByHand(node, config);
-    return { ...run, told: `${run.progress}\n${await story(node)}` };
+    return { ...run, details: `${run.progress}\n${await story(node)}` };
   };
 
   it('the first one, under a name that is not the host’s, waits for its peer: ready, not quorate, started once', async () => {
-    const { report, told } = await up(n1);
-    expect(report, told).toMatchObject({ outcome: 'ready', cluster: { quorate: false, waitForAll: true } });
+    const { report, details } = await up(n1);
+    expect(report, details).toMatchObject({ outcome: 'ready', cluster: { quorate: false, waitForAll: true } });
     expect(report.diagnosis).toBeNull();
     expect(serviceOf(report, 'pacemaker.service').detail).toMatch(/^node alpha is online/);
     expect(await startsOf(n1, 'corosync.service')).toBe(1);
   });
 
   it('the second one joins: ready and quorate', async () => {
-    const { report, told } = await up(n2);
-    expect(report, told).toMatchObject({ outcome: 'ready', cluster: { dc: 'alpha' } });
+    const { report, details } = await up(n2);
+    expect(report, details).toMatchObject({ outcome: 'ready', cluster: { dc: 'alpha' } });
     await poll('n2 is quorate', 10_000, async () => (await n2.exec(['corosync-quorumtool', '-s'])).exitCode === 0);
   });
 
-  it('a node in standby, and a cluster in maintenance mode, are ready and said so', async () => {
+  it('a node in standby or in maintenance mode is ready, and the report names that state', async () => {
     await n1.execChecked(['crm_attribute', '--name', 'maintenance-mode', '--update', 'true']);
     await n1.execChecked(['crm_standby', '--node', 'n2', '--update', 'on']);
     const both = async () => {
@@ -56,8 +56,8 @@ describe.each(suites)('two nodes of %s', suite => {
       return /name="n2"[^>]* standby="true"/.test(stdout);
     };
     await poll('n2 is in standby', 10_000, both);
-    const { report, told } = await up(n2);
-    expect(report, told).toMatchObject({ outcome: 'ready', cluster: { standby: true, maintenance: true } });
+    const { report, details } = await up(n2);
+    expect(report, details).toMatchObject({ outcome: 'ready', cluster: { standby: true, maintenance: true } });
   });
 
   it('a survivor whose peer crashed is ready', async () => {
@@ -65,8 +65,8 @@ describe.each(suites)('two nodes of %s', suite => {
     await poll('n2 is alone', 30_000, async () =>
       (await n2.exec(['corosync-quorumtool', '-s'])).stdout.includes('Nodes:            1'),
     );
-    const { report, told } = await up(n2);
-    expect(report, told).toMatchObject({ outcome: 'ready' });
+    const { report, details } = await up(n2);
+    expect(report, details).toMatchObject({ outcome: 'ready' });
     expect(serviceOf(report, 'corosync.service').detail).toMatch(/^in the membership \(1 node\)/);
   });
 });
@@ -96,10 +96,10 @@ describe.runIf(isFull).each(suites)('a node of %s that is told it had been fence
     ]);
     const { report, progress } = await upByHand(n1, 'version: 1\nstack: { settle: 10s }\n');
     await fencing;
-    const told = `${progress}\n${JSON.stringify(report.diagnosis, null, 1)}\n${await story(n1)}`;
-    expect(report.outcome, told).toBe('failed');
-    expect(report.reason, told).toMatch(/after fatal error|exit status 100|^corosync\.service /);
-    expect(report.diagnosis?.cause?.code, told).toBe('fenced');
-    expect(report.advice, told).toMatch(/^find out on another node when and why/);
+    const details = `${progress}\n${JSON.stringify(report.diagnosis, null, 1)}\n${await story(n1)}`;
+    expect(report.outcome, details).toBe('failed');
+    expect(report.reason, details).toMatch(/after fatal error|exit status 100|^corosync\.service /);
+    expect(report.diagnosis?.cause?.code, details).toBe('fenced');
+    expect(report.advice, details).toMatch(/^find out on another node when and why/);
   });
 });

@@ -65,34 +65,31 @@ describe('--recover of a stalled corosync while the peer fences this node', () =
     await poll('corosync is down', 20_000, async () => !(await states()).includes('active'));
     expect(await timesAsked(peer)).toBe(1);
     // Somebody has looked at it.
-    const { exitCode: again, stderr: told } = await node.muster(['up'], { timeout: 60_000 });
-    expect(again, `${told}\n${await story(node)}`).toBe(0);
+    const { exitCode: again, stderr: output } = await node.muster(['up'], { timeout: 60_000 });
+    expect(again, `${output}\n${await story(node)}`).toBe(0);
     await bothOnline();
   });
 
-  it.runIf(isFull)(
-    'leaves nothing half-way where the plug is pulled: the node joins again when it is told to',
-    async () => {
-      await forgetFencing(peer);
-      await stall();
-      const recovering = recover().catch(() => undefined);
-      await poll('it was told to go on', 30_000, async () =>
-        (await node.journal('corosync.service')).includes('SIGCONT'),
-      );
-      await node.crash();
-      await recovering;
-      await node.boot();
-      await endFencing(peer);
-      expect((await node.muster(['status'])).stdout).toMatch(/corosync: inactive/);
-      const { exitCode, stderr } = await node.muster(['up'], { timeout: 60_000 });
-      expect(exitCode, `${stderr}\n${await story(node)}`).toBe(0);
-      expect(withDefects(await readReport(node))).toMatchObject({
-        outcome: 'ready',
-        cluster: { quorate: true },
-        defects: [],
-      });
-      await bothOnline();
-      expect(await timesAsked(peer)).toBe(1);
-    },
-  );
+  it.runIf(isFull)('leaves no partial state after a power cut: the node joins again on request', async () => {
+    await forgetFencing(peer);
+    await stall();
+    const recovering = recover().catch(() => undefined);
+    await poll('it was told to go on', 30_000, async () =>
+      (await node.journal('corosync.service')).includes('SIGCONT'),
+    );
+    await node.crash();
+    await recovering;
+    await node.boot();
+    await endFencing(peer);
+    expect((await node.muster(['status'])).stdout).toMatch(/corosync: inactive/);
+    const { exitCode, stderr } = await node.muster(['up'], { timeout: 60_000 });
+    expect(exitCode, `${stderr}\n${await story(node)}`).toBe(0);
+    expect(withDefects(await readReport(node))).toMatchObject({
+      outcome: 'ready',
+      cluster: { quorate: true },
+      defects: [],
+    });
+    await bothOnline();
+    expect(await timesAsked(peer)).toBe(1);
+  });
 });

@@ -77,7 +77,7 @@ describe.each(inTurn(suites))('recovery by hand on one of two nodes, %s', suite 
     ['corosync', 'kill -STOP $(pidof corosync)', 'corosync'],
     ['pcsd', 'systemctl kill --signal=STOP pcsd', 'pcsd'],
   ] as const;
-  it.each(isFull ? stalls : stalls.slice(0, 1))('tells a stalled daemon to go on: %s', async (_, script, unit) => {
+  it.each(isFull ? stalls : stalls.slice(0, 1))('resumes a stalled daemon: %s', async (_, script, unit) => {
     const before = await pids();
     await shell(node, script);
     const { exitCode, stderr } = await up('--recover', '--yes');

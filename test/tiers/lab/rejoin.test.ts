@@ -67,7 +67,7 @@ describe.each(inTurn(suites))('a node with afterUncleanShutdown: hold on %s', su
     expect((await bootRun(node)).outcome, await story(node)).toBe('ready');
   });
 
-  it('is held after a crash: exit status 3, no second try, pcsd alone, told on the console', async () => {
+  it('is held after a crash: exit status 3, no restart, only pcsd runs, and the console says so', async () => {
     await giveConsole(node);
     await node.crash();
     await node.boot();
@@ -92,7 +92,7 @@ describe.each(inTurn(suites))('a node with afterUncleanShutdown: hold on %s', su
     expect((await bootRun(node)).outcome, await story(node)).toBe('held');
   });
 
-  it('starts once it is released, which the journal remembers', async () => {
+  it('starts once it is released, and logs the release', async () => {
     const { exitCode, stdout, stderr } = await node.muster(['release']);
     expect([exitCode, stderr], await story(node)).toEqual([0, '']);
     expect(stdout).toMatch(/^released; muster\.service is starting/);
@@ -169,7 +169,7 @@ describe.each(inTurn(suites))('a node with afterUncleanShutdown: hold on %s', su
     await node.execChecked(['umount', folder]);
   });
 
-  it.runIf(isFull)('and a read-only one', async () => {
+  it.runIf(isFull)('refuses to start on a read-only disk, where no mark can be written', async () => {
     await node.execChecked(['mount', '--bind', folder, folder]);
     await node.execChecked(['mount', '-o', 'remount,ro,bind', folder]);
     const { exitCode, stdout } = await node.muster(['up']);
@@ -235,7 +235,7 @@ describe.runIf(isFull)('a soft-reboot', () => {
     expect(await node.journal('muster-guard.service')).not.toContain('this stop counts as a crash');
   });
 
-  it('makes no crash before it undone: the node is held', async () => {
+  it('does not clear an earlier crash: the node is held', async () => {
     // A pacemaker that systemd has just restarted may not stop, and the soft-reboot would wait half an hour for it.
     await node.write('/etc/systemd/system/pacemaker.service.d/no-restart.conf', '[Service]\nRestart=no\n');
     await node.systemctl('daemon-reload');

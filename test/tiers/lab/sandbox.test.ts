@@ -89,7 +89,7 @@ describe.each(suites)('the sandbox of the boot unit on %s', suite => {
     expect(await node.read('/run/muster/written')).toBe('\n');
   });
 
-  it('sees all kinds come true, and starts the cluster', async () => {
+  it('sees prerequisites of all kinds become met, and starts the cluster', async () => {
     await node.execChecked(['sh', '-c', 'mkdir -p /srv/data /srv/late && mount -t tmpfs -o ro tmpfs /srv/data']);
     await poll('the mount is seen', 20_000, async () =>
       (await node.journal('muster.service')).includes('/srv/data is mounted read-only'),
@@ -109,7 +109,7 @@ describe.each(suites)('the sandbox of the boot unit on %s', suite => {
     expect(report.outcome).toBe('degraded');
   });
 
-  it('leaves no unit of a command behind, and tells nothing of them in the journal', async () => {
+  it('leaves neither units nor journal lines of its commands behind', async () => {
     expect(
       await node.execChecked(['systemctl', 'list-units', '--all', '--plain', '--no-legend', 'muster-look-*']),
     ).toBe('');
@@ -212,7 +212,7 @@ services:
 const squatter = '[Unit]\nBefore=muster.service\n[Service]\nExecStart=nc -l -k 2224\n';
 
 describe.each(suites)('the diagnosis in the sandbox of %s', suite => {
-  it('has all its material', async () => {
+  it('can collect all its evidence', async () => {
     await using lab = await Lab.create({ suite });
     const node = lab.node('n1');
     await deploy(node, { config: failing });
@@ -230,11 +230,11 @@ describe.each(suites)('the diagnosis in the sandbox of %s', suite => {
     const { outcome, diagnosis, services } = report;
     expect(outcome).toBe('failed');
     // The tools could ask, and the journal could be read.
-    const told = diagnosis?.outputs.map(({ command, exitCode, problem, lines }) => [
+    const outputs = diagnosis?.outputs.map(({ command, exitCode, problem, lines }) => [
       command.split(' ')[0],
       ...[exitCode, problem, lines.length > 0],
     ]);
-    expect(told, JSON.stringify(diagnosis)).toEqual(
+    expect(outputs, JSON.stringify(diagnosis)).toEqual(
       ['corosync-quorumtool', 'corosync-cfgtool', 'crm_mon', 'ip', 'df'].map(tool => [tool, 0, '', true]),
     );
     expect(diagnosis?.units.filter(({ log }) => log.length === 0).map(({ unit }) => unit)).toEqual([]);

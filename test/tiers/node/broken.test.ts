@@ -47,7 +47,7 @@ const cases: readonly Case[] = [
   },
 ];
 
-describe('the first attempt of a boot with a required unit that is broken ends at once', () => {
+describe('the first run of a boot ends at once if a required unit is broken', () => {
   let lab: Lab;
 
   beforeAll(async () => {
@@ -77,7 +77,7 @@ describe('the first attempt of a boot with a required unit that is broken ends a
     it('with exit status 124, after which systemd starts it again, to wait until that is mended', async () => {
       expect(await node.journal('muster.service')).toContain('code=exited, status=124');
       expect(report).toMatchObject({ outcome: 'broken', exitCode: 124, trigger: 'boot' });
-      await poll('the next attempt waits', 20_000, async () => {
+      await poll('the next invocation waits', 20_000, async () => {
         const { subState, restarts } = await node.unit('muster.service');
         return subState === 'start' && restarts === 1;
       });

@@ -63,7 +63,7 @@ describe('a run whose connection to systemd is disturbed', () => {
     await expectReady(run);
   });
 
-  it('hears that corosync became active while there was no bus', async () => {
+  it('notices that corosync became active while the bus was down', async () => {
     await node.systemctl('start', 'storage.service');
     await node.write('/run/go', '');
     const run = await HandRun.start(node);

@@ -23,7 +23,7 @@ services:
 `;
 
 /** One run that waits for everything, while kernel, bus and file systems are changed beneath it. Nothing here is polled. */
-describe('what the kernel and the bus tell of', () => {
+describe('muster follows events of the kernel and the bus', () => {
   let lab: Lab;
   let node: LabNode;
   let other: LabNode;
@@ -56,8 +56,8 @@ describe('what the kernel and the bus tell of', () => {
         : [],
     );
   /** Waits until the newest that was told of it is this. */
-  const sees = (name: string, told: string) =>
-    poll(`${name}: ${told}`, 20_000, () => toldOf(name).at(-1) === told).catch(async (error: unknown) => {
+  const sees = (name: string, expected: string) =>
+    poll(`${name}: ${expected}`, 20_000, () => toldOf(name).at(-1) === expected).catch(async (error: unknown) => {
       throw new Error(`${String(error)}\n${toldOf(name).join('\n')}\n${await run.story()}`, { cause: error });
     });
 
@@ -163,7 +163,7 @@ describe('what the kernel and the bus tell of', () => {
     await sees('gateway', 'met: the route default via 10.9.0.254 dev san0 exists');
   });
 
-  it('a name on the bus, which muster does not bring there itself', async () => {
+  it('a name on the bus, which muster does not activate itself', async () => {
     expect(toldOf('bus')).toEqual([
       'unmet: org.freedesktop.hostname1 has no owner (it comes with systemd-hostnamed.service; start it: systemctl start systemd-hostnamed.service)',
     ]);
@@ -196,7 +196,7 @@ describe('what the kernel and the bus tell of', () => {
     await sees('mounted', 'met: /srv/mounted/file exists (file)');
   });
 
-  it('and when all hold the service is started', async () => {
+  it('starts the service once all prerequisites are met', async () => {
     await node.systemctl('start', 'systemd-hostnamed.service');
     await node.write('/run/hold', '');
     const { exitCode, stdout } = await run.ended;

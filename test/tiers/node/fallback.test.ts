@@ -77,7 +77,7 @@ async function expectDownUntilStartedByHand(node: LabNode, fallbackState: 'inact
 }
 
 describe.concurrent('systemd starts the cluster', () => {
-  it.runIf(isFull)('if muster gives no sign of life for 2 minutes after parking', async ({ node }) => {
+  it.runIf(isFull)('if muster writes no heartbeat for 2 minutes after parking', async ({ node }) => {
     await deploySite(node);
     await node.boot();
     await untilParked(node);
@@ -177,7 +177,7 @@ describe.concurrent('systemd does not start the cluster', () => {
     const { invocationId } = await node.unit('muster.service');
     await signalUnit(node, 'muster.service', 'KILL');
     // The fourth sign comes 18 s after the start, when the fallback would have stepped in.
-    await poll('the next attempt has given four signs of life', 60_000, async () => {
+    await poll('the next invocation has written four heartbeats', 60_000, async () => {
       const [word, number, invocation] = (await node.read('/run/muster/life').catch(() => '')).trim().split(' ');
       return word === 'alive' && invocation !== invocationId && Number(number) >= 4;
     });
@@ -223,7 +223,7 @@ describe.concurrent('systemd does not start the cluster', () => {
       await expectDownUntilStartedByHand(node, 'inactive');
     });
 
-    it.runIf(isFull || isQuick)('between two attempts of muster.service', async ({ node }) => {
+    it.runIf(isFull || isQuick)('between two invocations of muster.service', async ({ node }) => {
       await deploySite(node, `${waitsForData}deadline: 4s\n`);
       await dropIn(node, 'muster.service', '[Service]\nRestartSec=10s\n');
       await node.boot();

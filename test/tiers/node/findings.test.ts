@@ -59,7 +59,7 @@ describe('a node of a cluster of three', () => {
 
   afterAll(() => lab.down());
 
-  it('is told of a drop-in that muster does not read, until that has the right name', async () => {
+  it('gets a finding for a fragment that muster ignores, until it is renamed', async () => {
     await node.write('/etc/muster/muster.d/late.conf', 'deadline: 10min\n');
     const ignored = async () => (await plan()).findings.filter(({ code }) => code === 'file-ignored');
     const [{ remedy = '' } = {}] = await ignored();
@@ -68,7 +68,7 @@ describe('a node of a cluster of three', () => {
     await node.execChecked(['rm', '/etc/muster/muster.d/late.yaml']);
   });
 
-  it('is told which prerequisites only the cluster can meet', async () => {
+  it('gets a finding for prerequisites that only the cluster can meet', async () => {
     const { findings } = await plan();
     const circular = findings.filter(({ code }) => code === 'circular');
     expect(circular.map(({ severity, prerequisite }) => [prerequisite, severity]).sort()).toEqual([
@@ -87,7 +87,7 @@ describe('a node of a cluster of three', () => {
     );
   });
 
-  it('is told that its peers would not wait for it, until they wait for all', async () => {
+  it('gets a finding that its peers would not wait for it, until they wait for all', async () => {
     const messages = async () => (await plan()).findings.filter(({ code }) => code === 'dc-deadtime').length;
     expect(await messages()).toBe(1);
     const conf = await node.read('/etc/corosync/corosync.conf');
@@ -96,10 +96,10 @@ describe('a node of a cluster of three', () => {
     await node.write('/etc/corosync/corosync.conf', conf);
   });
 
-  it('is told of times that do not fit', async () => {
+  it('gets a finding for timeouts that conflict', async () => {
     const { findings } = await plan();
-    const told = findings.filter(({ code }) => code === 'timeouts').map(({ message }) => message);
-    expect(told).toEqual(
+    const messages = findings.filter(({ code }) => code === 'timeouts').map(({ message }) => message);
+    expect(messages).toEqual(
       expect.arrayContaining([
         expect.stringMatching(/^sbd waits 30s .*after 20s/),
         expect.stringMatching(/^the file gives corosync.service 2min to start .*after 1min 30s/),
@@ -115,7 +115,7 @@ describe('a node of a cluster of three', () => {
     expect(await plan('--strict')).toMatchObject({ exitCode: 1, ok: false });
   });
 
-  it('is told by check too, and without root that the CIB could not be seen', async () => {
+  it('gets the findings from check too, and without root a note that the CIB is unreadable', async () => {
     await node.write('/etc/muster/muster.yaml', config);
     const checked = await node.muster(['check', 'vip', '--format', 'json']);
     expect(JSON.parse(checked.stdout)).toMatchObject({ findings: [{ code: 'circular', prerequisite: 'vip' }] });

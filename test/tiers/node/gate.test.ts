@@ -177,7 +177,7 @@ describe.concurrent('the gate', () => {
 });
 
 describe.concurrent('parking', () => {
-  it('ends the boot, fails no unit, and is no order to stop', async ({ node }) => {
+  it('lets the boot finish, fails no unit, and does not count as a stop request', async ({ node }) => {
     await deploySite(node);
     await bootAndPark(node);
     expect(await node.waitForBoot()).toBe('running');
@@ -234,7 +234,7 @@ describe.concurrent('parking', () => {
     expect(findings.find(({ code }) => code === 'met-after-boot')?.message).toContain('final.service');
   });
 
-  it('takes try-restart of a daemon for no order to stop', async ({ node }) => {
+  it('does not treat try-restart of a daemon as a stop request', async ({ node }) => {
     await deploySite(node);
     await bootAndPark(node);
     for (const unit of daemons) await node.systemctl('try-restart', unit);

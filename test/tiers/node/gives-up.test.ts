@@ -29,7 +29,7 @@ beforeAll(async () => {
 });
 afterAll(() => lab.down());
 
-it('a login and a mount that gave up before the storage was there are made again, and the cluster starts', async () => {
+it('a login and a mount that failed before the storage was up are retried, and the cluster starts', async () => {
   await node.waitForUnit('open-iscsi.service', 'failed');
   await node.waitForUnit('srv-shared.mount', 'failed');
   expect((await node.unit('corosync.service')).activeState).toBe('inactive');

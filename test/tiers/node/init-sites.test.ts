@@ -81,7 +81,7 @@ describe('muster init on a node where much has grown over the years', () => {
     expect((await node.exec(['test', '-e', file])).exitCode).toBe(1);
   });
 
-  it('tells who may not see all what could not be seen, and writes nothing', async () => {
+  it('tells an unprivileged user what it could not read, and writes nothing', async () => {
     const program = ['/opt/muster-src/bin/node', '/opt/muster-src/dist/muster.mjs'];
     const asNobody = ['setpriv', '--reuid=65534', '--regid=65534', '--clear-groups', ...program];
     const shown = await node.exec([...asNobody, 'init', '--stdout']);
@@ -91,11 +91,11 @@ describe('muster init on a node where much has grown over the years', () => {
     expect((await node.exec([...asNobody, 'init'])).exitCode).toBe(2);
   });
 
-  it('takes what lies beneath the cluster, and nothing that only the cluster brings', async () => {
+  it('proposes what the cluster depends on, and nothing that the cluster provides', async () => {
     const { exitCode, stderr } = await node.muster(['init']);
     expect(exitCode, stderr).toBe(0);
     const text = await node.read(file);
-    const said = text.replaceAll(/^\s*#.*$/gm, '');
+    const withoutComments = text.replaceAll(/^\s*#.*$/gm, '');
     for (const brought of [
       '10.77.0.100',
       '/srv/db',
@@ -107,7 +107,7 @@ describe('muster init on a node where much has grown over the years', () => {
       '/srv/home',
       's3cret',
     ])
-      expect(said).not.toContain(brought);
+      expect(withoutComments).not.toContain(brought);
     expect(text).not.toContain('s3cret');
     for (const sleep of ['/bin/sleep 1', 'wait-for-san', 'sleep 2; true', '/bin/sleep 3'])
       expect(text).toContain(sleep);

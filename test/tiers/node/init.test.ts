@@ -65,7 +65,7 @@ describe('a node that was set up by hand gets its file from muster init', () => 
     expect(await node.read(file)).toBe(before);
   });
 
-  it('makes a plan in which the file itself is no trouble', async () => {
+  it('writes a file about which muster plan has no complaint', async () => {
     const { exitCode, stdout, stderr } = await node.muster(['plan', '--fix', '--format', 'json']);
     expect(exitCode, stdout + stderr).toBe(0);
     const { prerequisites, findings } = JSON.parse(stdout) as Plan;

@@ -73,7 +73,7 @@ describe('a boot whose deadline passes', () => {
     for (const line of logSteps(report.advice, 'san')) expect(journal).toContain(line);
   });
 
-  it('goes on waiting in a new run, and the cluster starts when the thing comes', async () => {
+  it('goes on waiting in a new run, and starts the cluster once the prerequisite is met', async () => {
     const again = await poll('muster.service runs again', 20_000, async () => {
       const facts = await node.unit('muster.service');
       return facts.restarts > 0 && facts.subState === 'start' && facts;
@@ -112,8 +112,8 @@ describe('a boot whose deadline passes', () => {
     const { stdout } = await node.muster(['status']);
     expect(stdout).toMatch(/^NO RUN at the last start on n1: muster\.service /);
     expect(stdout).toMatch(/why: {5}the file has 1 problem: \/etc\/muster\/muster\.yaml:5:/);
-    const told = await node.systemctl('show', '--value', '-p', 'StatusText', 'muster.service');
-    expect(told).toMatch(/^file-invalid: the file has 1 problem: .*; to do: muster check$/m);
+    const status = await node.systemctl('show', '--value', '-p', 'StatusText', 'muster.service');
+    expect(status).toMatch(/^file-invalid: the file has 1 problem: .*; to do: muster check$/m);
   });
 
   it('starts no hook for a wait that is stopped', async () => {

@@ -38,7 +38,7 @@ const units = {
 };
 
 /** One run that waits for everything, while the node is changed beneath it. */
-describe('what a node shows of itself', () => {
+describe('local prerequisites on a real node', () => {
   let lab: Lab;
   let node: LabNode;
   let run: HandRun;
@@ -55,8 +55,8 @@ describe('what a node shows of itself', () => {
     await provideUdev(node);
     await node.systemctl('start', 'backup.service');
     run = await HandRun.start(node);
-    const looked = ['go', 'once', 'idle', 'data', 'lun', 'chrony', 'nas', 'system'];
-    await Promise.all(looked.map(name => run.until('prerequisite-observed', { name })));
+    const checked = ['go', 'once', 'idle', 'data', 'lun', 'chrony', 'nas', 'system'];
+    await Promise.all(checked.map(name => run.until('prerequisite-observed', { name })));
   });
   afterEach(async ({ task }) => {
     // What follows would wait in vain.
@@ -90,7 +90,7 @@ describe('what a node shows of itself', () => {
     expect(seen('idle')).toBe('backup.service does not run (inactive)');
   });
 
-  it('units that muster starts in their turn: once, with the failure told, and never one that drags the cluster in', async () => {
+  it('units that muster starts: once each, with failures reported, and never one that pulls in the cluster', async () => {
     expect(await node.exec(['cat', '/run/store-starts'])).toMatchObject({ exitCode: 1 });
     await node.write('/run/turn', '');
     await met('started');
@@ -170,14 +170,14 @@ describe('what a node shows of itself', () => {
     await sees('data', '/srv/data is mounted (tmpfs)');
   });
 
-  it('and a mount by another of its names is told', async () => {
+  it('a mount that is named by a symlink gets the advice to give the real path', async () => {
     await node.execChecked(['ln', '-s', 'data', '/srv/link']);
     await node.write('/root/link.yaml', 'version: 1\nprerequisites: { linked: { mount: /srv/link } }\n');
     const { stdout } = await node.muster(['check', '--config', '/root/link.yaml', '--format', 'json']);
     expect(stdout).toContain('give the real path');
   });
 
-  it('and when all hold the service is started', async () => {
+  it('starts the service once all prerequisites are met', async () => {
     await node.write('/run/go', '');
     const { exitCode } = await run.ended;
     expect(exitCode).toBe(0);

@@ -21,8 +21,8 @@ async function check(node: LabNode, prerequisites: string) {
   await node.write('/root/check.yaml', `version: 1\nimplicit: false\nprerequisites:\n${prerequisites}`);
   const { stdout, stderr } = await node.muster(['check', '--config', '/root/check.yaml', '--format', 'json']);
   if (stdout === '') throw new Error(stderr);
-  const told = JSON.parse(stdout) as { readonly prerequisites: readonly Checked[] };
-  const of = (name: string) => told.prerequisites.find(prerequisite => prerequisite.name === name);
+  const parsed = JSON.parse(stdout) as { readonly prerequisites: readonly Checked[] };
+  const of = (name: string) => parsed.prerequisites.find(prerequisite => prerequisite.name === name);
   return { of, output: stdout + stderr };
 }
 
@@ -107,7 +107,7 @@ describe('two nodes that each wait for the other to be on the network', () => {
     expect(cut.of('six')?.status).toBe('unmet');
   });
 
-  it('asks a server on the other node over HTTPS, verifies it, and tells no secret', async () => {
+  it('queries a server on the other node over HTTPS, verifies it, and prints no secret', async () => {
     const { key, cert } = authority.issued.peer;
     const server = `import { createServer } from 'node:https';
       createServer(${JSON.stringify({ key, cert })}, ({ url, headers }, response) => {
@@ -124,8 +124,8 @@ describe('two nodes that each wait for the other to be on the network', () => {
       '',
     ].join('\n');
     const seen = await poll('the server answers', 10_000, async () => {
-      const looked = await check(n1, kinds);
-      return looked.of('good')?.status === 'met' && looked;
+      const checked = await check(n1, kinds);
+      return checked.of('good')?.status === 'met' && checked;
     });
     expect(seen.of('good')?.text).toBe('http https://10.77.0.12:8443/***');
     expect(seen.of('unknown')).toMatchObject({

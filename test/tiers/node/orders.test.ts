@@ -9,7 +9,7 @@ import { cluster, clusterWasNeverStarted, deploy, goOn, holdBack, readReport, st
 const held = 'version: 1\nprerequisites:\n  go: { path: /run/go }\n  san: { tcp: "127.0.0.1:3260" }\n';
 const hangUp = ['systemctl', 'kill', '--kill-who=main', '-s', 'HUP', 'muster'];
 
-describe('orders to a run that waits', () => {
+describe('requests to a waiting run', () => {
   let lab: Lab;
   let node: LabNode;
 
@@ -32,7 +32,7 @@ describe('orders to a run that waits', () => {
     expect(await node.unit('muster.service')).toMatchObject({ activeState: 'activating' });
   });
 
-  it('SIGHUP at boot with an invalid file is told in full, and the wait goes on', async () => {
+  it('SIGHUP at boot with an invalid file logs the whole error, and the wait goes on', async () => {
     await node.write('/etc/muster/muster.yaml', held.replace('tcp:', 'tpc:'));
     await node.execChecked(hangUp);
     await poll('it is told', 10_000, async () =>

@@ -107,7 +107,7 @@ describe('a login that failed at boot', () => {
     expect(await readReport(skipped)).toMatchObject({ outcome: 'degraded', trigger: 'boot' });
   });
 
-  it('is waited for in vain where pacemaker is masked: muster.service does not begin again', async () => {
+  it('does not make muster.service restart if pacemaker is masked', async () => {
     await masked.waitForBoot();
     expect(await masked.unit('muster.service')).toMatchObject({
       activeState: 'failed',

@@ -27,7 +27,7 @@ Type=oneshot
 RemainAfterExit=yes
 ExecStart=/bin/sh -c 'until test -e /run/clock; do sleep 0.1; done'
 `;
-const told = ['prerequisite-watched', 'prerequisite-met', 'prerequisite-lost', 'prerequisite-late'];
+const eventTypes = ['prerequisite-watched', 'prerequisite-met', 'prerequisite-lost', 'prerequisite-late'];
 
 /** What comes late, what flaps, what is lost again at the gate and what never comes, all in one boot. */
 describe('a boot in which much goes wrong, and the node comes up all the same', () => {
@@ -52,7 +52,7 @@ describe('a boot in which much goes wrong, and the node comes up all the same', 
   /** What has become of a prerequisite, in order. */
   const courseOf = (all: readonly RunEvent[], name: string) =>
     all
-      .filter(event => 'name' in event && event.name === name && told.includes(event.type))
+      .filter(event => 'name' in event && event.name === name && eventTypes.includes(event.type))
       .map(({ type }) => type.slice('prerequisite-'.length));
   const course = async (name: string, ...expected: string[]): Promise<void> => {
     let seen: string[] = [];
@@ -64,7 +64,7 @@ describe('a boot in which much goes wrong, and the node comes up all the same', 
     });
   };
 
-  it('an address that flaps counts once it has stayed, and only then is looked at what comes after it', async () => {
+  it('a flapping address counts once it is stable, and only then are later prerequisites checked', async () => {
     await course('ring', 'watched');
     await node.addAddress();
     await poll('the address is seen', 10_000, async () =>
@@ -109,7 +109,7 @@ describe('a boot in which much goes wrong, and the node comes up all the same', 
     await course('storage', 'watched', 'met', 'lost', 'met');
   });
 
-  it('what must not be there is gone when it ends, and one of several ways is enough', async () => {
+  it('a negated condition is met when its subject ends, and one of several alternatives is enough', async () => {
     await node.write('/run/flag', '');
     await node.systemctl('stop', 'backup.service');
     await course('quiet', 'watched', 'met');
@@ -120,7 +120,7 @@ describe('a boot in which much goes wrong, and the node comes up all the same', 
     await course('archive', 'watched', 'late');
   });
 
-  it('what is lost at the gate holds the cluster back until it is there again', async () => {
+  it('a prerequisite that is lost just before the start holds the cluster back until it returns', async () => {
     const blocked = await poll('the gate is shut', 20_000, async () =>
       (await events()).find(({ type }) => type === 'gate-blocked'),
     );

@@ -55,7 +55,7 @@ describe('a service that requires a mount which the cluster brings up', () => {
     expect(report.gateMs!).toBeLessThan(serviceOf(report, 'pacemaker.service').readyMs!);
   });
 
-  it('which is no circle, and worth a note', async () => {
+  it('gets a note, and is not reported as a cycle', async () => {
     const found = (await findingsOf(node)).map(({ code, severity, message }) => `${code} ${severity}: ${message}`);
     expect(found.filter(text => text.startsWith('circular') || text.startsWith('deadlock'))).toEqual([]);
     expect(found).toContainEqual(expect.stringContaining('requires note: web-monitor.service requires www'));

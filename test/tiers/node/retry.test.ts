@@ -77,7 +77,7 @@ describe('a corosync whose configuration is broken, and mended by hand after two
     expect(pacemaker?.requestedMs).toBeGreaterThanOrEqual(attempts()[2]?.endedMs ?? Infinity);
   });
 
-  it('tells an administrator on the terminal', () => {
+  it('is reported on the terminal', () => {
     expect(end.stdout).toMatch(/attempt 1, at [^]*?\(status\s+8\)/);
     expect(end.stdout).toContain(`| ${mistake}`.slice(2));
     expect(end.stderr).toContain('next attempt in 500ms');

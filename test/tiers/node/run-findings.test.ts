@@ -66,9 +66,9 @@ describe('muster up finds', () => {
     const run = await upByHand(node, `version: 1\n${daemons}`);
     expect(run.exitCode, run.progress).toBe(0);
     expect(found(run, 'unproved')).toMatchObject({ severity: 'warning' });
-    const told = found(run, 'unproved')?.message;
-    expect(told).toMatch(/corosync -t.* within 5s/);
-    expect(run.progress).toContain(told);
+    const message = found(run, 'unproved')?.message;
+    expect(message).toMatch(/corosync -t.* within 5s/);
+    expect(run.progress).toContain(message);
   });
 
   it('that the site has ordered the cluster after an optional unit that hangs, and goes on at the deadline', async () => {

@@ -24,7 +24,7 @@ describe('a run by hand or of the boot unit', () => {
     const theBootUnitHasTheLock = () =>
       poll('the boot unit has the lock', 10_000, async () => (await node.read('/run/muster/lock')).includes('boot'));
 
-    it('is one run: of two that begin at once, one waits and the other ends with exit code 75', async () => {
+    it('of two that begin at once, one waits and the other exits with 75', async () => {
       const runs = await Promise.all([HandRun.start(node), HandRun.start(node)]);
       const first = await Promise.race(runs.map(async run => ({ run, end: await run.ended })));
       expect(first.end.exitCode).toBe(75);
@@ -34,15 +34,15 @@ describe('a run by hand or of the boot unit', () => {
       expect((await other.ended).exitCode).toBe(130);
     });
 
-    it('is one run: the second says who has the lock, since when, and how to look at it', async () => {
+    it('the second says who holds the lock, since when, and how to inspect that run', async () => {
       const began = Date.now();
       const run = await waitingRun();
       const { exitCode, stderr, stdout } = await node.muster(['up']);
       expect(exitCode).toBe(75);
       expect(stdout).toBe('');
-      const said =
+      const message =
         /another run is in progress \(process (?<pid>\d+), started by hand at (?<since>[^)]+)\); see: muster status/;
-      const { pid, since } = said.exec(stderr)?.groups ?? {};
+      const { pid, since } = message.exec(stderr)?.groups ?? {};
       expect(Number(pid), stderr).toBe(await run.pid());
       // To the second.
       expect(Date.parse(since ?? '')).toBeGreaterThanOrEqual(began - 1000);
@@ -58,7 +58,7 @@ describe('a run by hand or of the boot unit', () => {
       await run.ended;
     });
 
-    it('is one run, too, when the first is that of the boot unit: while it waits it lets one by hand go first', async () => {
+    it('a waiting boot unit gives way to a run by hand', async () => {
       await node.systemctl('start', '--no-block', 'muster.service');
       await theBootUnitHasTheLock();
       const { mainPid } = await node.unit('muster.service');

@@ -97,8 +97,8 @@ prerequisites:
 
 /** When systemd said that a unit was stopped, in the newest boot. */
 async function stopped(node: LabNode, unit: string): Promise<number> {
-  const told = await entries(node, '_PID=1', `UNIT=${unit}`);
-  const last = told.findLast(({ message }) => message.startsWith('Stopped '));
+  const logged = await entries(node, '_PID=1', `UNIT=${unit}`);
+  const last = logged.findLast(({ message }) => message.startsWith('Stopped '));
   if (last === undefined) throw new Error(`${unit} was not stopped\n${await story(node)}`);
   return last.at;
 }

@@ -12,7 +12,7 @@ prerequisites:
   told: { command: [sh, -c, "env >/run/environment"] }
 `;
 
-describe('a boot that waits is told of', () => {
+describe('a waiting boot is reported', () => {
   let node: LabNode;
 
   useNode(opened => (node = opened), {
@@ -23,7 +23,7 @@ describe('a boot that waits is told of', () => {
       await addConsole(off);
       // The console shows only jobs, and muster keeps its own as long as a unit waits for it.
       await addUnit(off, 'later.service', '[Unit]\nAfter=muster.service\n[Service]\nExecStart=/bin/true\n');
-      // Far shorter than the wait below: without a sign of life systemd would kill it.
+      // Far shorter than the wait below: without a heartbeat systemd would kill it.
       await off.write('/etc/systemd/system/muster.service.d/short.conf', '[Service]\nTimeoutStartSec=15s\n');
     },
   });
@@ -32,8 +32,8 @@ describe('a boot that waits is told of', () => {
 
   it('by systemctl status: what is waited for', async () => {
     const text = await poll('muster tells what it waits for', 20_000, async () => {
-      const told = await statusText();
-      return told.startsWith('waiting for data, ') && told;
+      const status = await statusText();
+      return status.startsWith('waiting for data, ') && status;
     });
     expect(text).toMatch(/^waiting for data, \d.*, no limit at boot: \/srv\/data does not exist/);
     const { stdout } = await node.exec(['systemctl', 'status', '--no-pager', '-n0', 'muster']);
@@ -78,7 +78,7 @@ describe('a boot that waits is told of', () => {
     });
   });
 
-  it('and how it ended, for as long as the unit is active', async () => {
+  it('with its outcome, for as long as the unit is active', async () => {
     await node.execChecked(['mkdir', '-p', '/srv/data']);
     expect(await awaitBootRun(node)).toBe('active');
     expect(await statusText()).toMatch(
@@ -99,7 +99,7 @@ describe('a boot that waits is told of', () => {
     expect(await node.unit('pacemaker.service')).toMatchObject({ activeState: 'active' });
   });
 
-  it('but the programs that muster runs hear nothing of where systemd listens', async () => {
+  it('but child processes do not inherit the notification socket', async () => {
     expect(await node.read('/run/environment')).not.toContain('NOTIFY_SOCKET');
   });
 });

@@ -1,4 +1,4 @@
-/** What units/muster-fallback does with the file's own services, and with orders to stop that muster cannot hear. */
+/** What units/muster-fallback does with the file's own services, and with stop requests that muster cannot see. */
 import { describe, expect } from 'vitest';
 import { fallbackUnit } from '../../../src/gate/units.ts';
 import { isFull } from '../../harnesses/lab/debian-tree.ts';
@@ -88,16 +88,16 @@ describe.concurrent('the fallback', () => {
     expect(await everStarted(node, 'muster.service', ...daemons)).toEqual([]);
   });
 
-  it.runIf(isFull)('starts the cluster if five attempts in a row give a sign of life and die', async ({ node }) => {
+  it.runIf(isFull)('starts the cluster if five invocations in a row write a heartbeat and die', async ({ node }) => {
     await deploy(node, { config: waitsForData });
     await node.boot();
     await untilParked(node);
     let killed = 0;
     for (let crash = 1; crash <= 5; crash += 1) {
       const { mainPid } = await poll('this attempt has given two signs', 60_000, async () => {
-        const [facts, sign] = await Promise.all([node.unit('muster.service'), node.read('/run/muster/life')]);
+        const [facts, heartbeat] = await Promise.all([node.unit('muster.service'), node.read('/run/muster/life')]);
         // For a moment, systemd still shows the attempt that was killed.
-        return ![0, killed].includes(facts.mainPid) && sign === `alive 2 ${facts.invocationId}\n` && facts;
+        return ![0, killed].includes(facts.mainPid) && heartbeat === `alive 2 ${facts.invocationId}\n` && facts;
       });
       expect(await everStarted(node, ...daemons)).toEqual([]);
       await node.execChecked(['sh', '-c', `kill -s KILL ${mainPid}`]);

@@ -25,8 +25,8 @@ import {
   usesCluster,
 } from './support/waiting-node.ts';
 
-describe.runIf(isFull)('the boot ends', () => {
-  it.concurrent('after bootWait, which counts across attempts', async ({ node }) => {
+describe.runIf(isFull)('muster parks the jobs', () => {
+  it.concurrent('after bootWait, which counts across invocations', async ({ node }) => {
     const bootWait = 40_000;
     await bootInto(node, { ...bootWaits, fields: `bootWait: ${bootWait}ms\n` });
     const { inactiveExit: shutAt } = await node.unit(gateUnit);
@@ -58,7 +58,7 @@ describe.runIf(isFull)('the boot ends', () => {
   });
 });
 
-describe('after the boot has ended', () => {
+describe('after the jobs are parked', () => {
   it.concurrent('a unit after multi-user.target runs again with the cluster only if it has failed', async ({
     node,
   }) => {

@@ -57,7 +57,7 @@ describe.runIf(isFull)('a mistake in corosync.conf', () => {
 });
 
 describe.runIf(isFull)('a late ring address', () => {
-  it.concurrent('costs no order if it comes while the boot waits', async () => {
+  it.concurrent('keeps the start order if it comes while the boot waits', async () => {
     await using lab = await Lab.create({ daemons: 'dummy', ring: 'late' });
     const node = lab.node('n1');
     await bootInto(node, bootWaits, '');
@@ -67,7 +67,7 @@ describe.runIf(isFull)('a late ring address', () => {
     await expectOrderKept(node);
   });
 
-  it.concurrent('lets units that are only ordered after the daemons start when the boot ends', async () => {
+  it.concurrent('lets units that are only ordered after the daemons start when the jobs are parked', async () => {
     await using lab = await Lab.create({ daemons: 'dummy', ring: 'late' });
     const node = lab.node('n1');
     await bootInto(node, bootHasEnded, '');

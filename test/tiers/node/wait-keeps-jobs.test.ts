@@ -81,7 +81,7 @@ describe.runIf(isFull)('while the boot waits', () => {
     expect(await startsOfAll(node, waiting)).toEqual(waiting.map(() => 0));
   });
 
-  it.concurrent('a login that works at the second try does not cost the order', async ({ node }) => {
+  it.concurrent('a login that works at the second try keeps the start order', async ({ node }) => {
     await addUnit(node, 'login.service', oneshot('', '/usr/bin/test -e /srv/data'));
     await deployFor(node, bootWaits, 'prerequisites: [login]\n');
     await node.boot();

@@ -45,7 +45,7 @@ describe('a request while the boot waits', () => {
 describe.runIf(isFull).each(phases)('$when', phase => {
   const faults: Readonly<Record<string, (node: LabNode) => Promise<void>>> = {
     async 'is killed'(node) {
-      // The next attempt must not be the one that hears the request.
+      // The next invocation must not be the one that hears the request.
       await dropIn(node, 'muster.service', '[Service]\nRestartSec=1h\n');
       await node.systemctl('daemon-reload');
       await signalMain(node, 'muster.service', 'KILL');

@@ -1,4 +1,4 @@
-/** A stop during a wait starts no daemon and loses no unit of the boot. Only an order to stop ends the wait. */
+/** A stop during a wait starts no daemon and loses no unit of the boot. Only a stop request ends the wait. */
 import { describe, expect } from 'vitest';
 import { fallbackUnit, gateUnit } from '../../../src/gate/units.ts';
 import { isFull } from '../../harnesses/lab/debian-tree.ts';
@@ -67,16 +67,19 @@ describe.each(phases)('$when', phase => {
       },
     );
 
-  it.runIf(isFull).concurrent('the repair of a unit that pacemaker requires is no order to stop', async ({ node }) => {
-    await addUnit(node, 'store.service', oneshot(''));
-    await dropIn(node, 'pacemaker.service', '[Unit]\nRequires=store.service\nAfter=store.service\n');
-    await bootInto(node, phase);
-    await node.systemctl('stop', 'store.service');
-    await untilMusterHasGoneOn(node);
-    await node.systemctl('start', 'store.service');
-    await expectWaitGoesOn(node);
-    await expectWhole(node);
-  });
+  it.runIf(isFull).concurrent(
+    'the repair of a unit that pacemaker requires does not count as a stop request',
+    async ({ node }) => {
+      await addUnit(node, 'store.service', oneshot(''));
+      await dropIn(node, 'pacemaker.service', '[Unit]\nRequires=store.service\nAfter=store.service\n');
+      await bootInto(node, phase);
+      await node.systemctl('stop', 'store.service');
+      await untilMusterHasGoneOn(node);
+      await node.systemctl('start', 'store.service');
+      await expectWaitGoesOn(node);
+      await expectWhole(node);
+    },
+  );
 
   it.runIf(isFull).concurrent('a stop of pacemaker_remote ends the wait of a remote node', async ({ node }) => {
     const remote = 'pacemaker_remote.service';

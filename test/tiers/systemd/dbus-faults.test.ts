@@ -86,19 +86,19 @@ describe('muster on the bus of a real systemd', () => {
   const startsOf = async (unit: string) =>
     (await world.manager.exec(['cat', `/run/user/0/starts-of-${unit}`])).stdout.trim();
 
-  it('reads 1,000 watched units in one round trip, as it does 10, and still hears of each', async () => {
+  it('reads 1,000 watched units in one round trip, as it does 10, and still gets the changes of each', async () => {
     const callsFor = async (count: number) => {
       using submit = vi.spyOn(ManagerClient.prototype, 'submit');
       const systemd = connectSystemd(address());
       const all = Array.from({ length: count }, (_, i) => watch({ ...world, systemd }, `prerequisite-${i}.service`));
-      await Promise.all(all.map(told => told.until(() => true)));
-      const told = watch({ ...world, systemd }, 'counted-0.service');
-      await told.until(() => true);
+      await Promise.all(all.map(watcher => watcher.until(() => true)));
+      const watcher = watch({ ...world, systemd }, 'counted-0.service');
+      await watcher.until(() => true);
       const calls = Object.fromEntries(
         [...callsOfFirstClient(submit.mock)].filter(([method]) => method !== 'ListUnitsByPatterns'),
       );
       await ended(world, 'counted-0.service');
-      await told.until(({ activeState }) => activeState === 'active');
+      await watcher.until(({ activeState }) => activeState === 'active');
       await world.manager.systemctlChecked('stop', 'counted-0.service');
       await sleep(200);
       const later = callsOfFirstClient(submit.mock).get('ListUnitsByPatterns') ?? 0;
@@ -115,8 +115,8 @@ describe('muster on the bus of a real systemd', () => {
     expect(many.later).toBeLessThanOrEqual(50);
   });
 
-  it('tells every change through bus daemons that are killed one after the other, and the job ends', async () => {
-    const told = watch(world, 'noisy.service');
+  it('reports every change although the bus daemon is killed repeatedly, and the job ends', async () => {
+    const watcher = watch(world, 'noisy.service');
     const job = await jobOf(world, 'noisy.service');
     for (let i = 0; i < 8; i++) {
       await killBus();
@@ -125,8 +125,8 @@ describe('muster on the bus of a real systemd', () => {
     const end = await job.ended;
     expect(['done', 'lost']).toContain(end.result);
     expect(end.unit.activeState).toBe('active');
-    await told.until(({ activeState, job: queued }) => activeState === 'active' && !queued);
-    told.stop();
+    await watcher.until(({ activeState, job: queued }) => activeState === 'active' && !queued);
+    watcher.stop();
   });
 
   it.each([
@@ -157,10 +157,10 @@ describe('muster on the bus of a real systemd', () => {
     expect(await Promise.all(names.map(startsOf))).toEqual(names.map(() => '1'));
   });
 
-  it('believes nobody but systemd: a forged signal ends no job and changes no unit', async () => {
-    const told = watch(world, 'waiting.service');
+  it('trusts only systemd: a forged signal ends no job and changes no unit', async () => {
+    const watcher = watch(world, 'waiting.service');
     const job = await jobOf(world, 'waiting.service');
-    await told.until(({ activeState }) => activeState === 'activating');
+    await watcher.until(({ activeState }) => activeState === 'activating');
     const listed = await world.manager.exec(['busctl', '--user', '--list', '--unique', '--no-legend', '--no-pager']);
     const names = [...listed.stdout.matchAll(/^(:1\.\d+)/gm)].map(match => match[1]!);
     expect(names.length).toBeGreaterThan(1);
@@ -180,9 +180,9 @@ describe('muster on the bus of a real systemd', () => {
     }
     const settled = await Promise.race([job.ended, sleep(150, 'not ended')]);
     expect(settled).toBe('not ended');
-    expect(told.last()?.activeState).toBe('activating');
+    expect(watcher.last()?.activeState).toBe('activating');
     await world.systemd.cancel(job.id);
-    told.stop();
+    watcher.stop();
   });
 
   it('leaves nothing that keeps the process after close', async () => {

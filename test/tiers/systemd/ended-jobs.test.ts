@@ -20,9 +20,9 @@ it.each(['cancelled', 'skipped'])('a watch sees the end of a %s start by JobRemo
   onTestFinished(() => relay.close());
   const systemd = connectSystemd({ bus: 'user', address: relay.address });
   onTestFinished(() => systemd.close());
-  const told = watch({ ...world, systemd }, 'second.service');
-  await told.until(({ job }) => job?.id === second.id);
+  const watcher = watch({ ...world, systemd }, 'second.service');
+  await watcher.until(({ job }) => job?.id === second.id);
 
   await world.systemd.cancel(end === 'cancelled' ? second.id : first.id);
-  expect(await told.until(({ job }) => job === undefined)).toMatchObject({ activeState: 'inactive' });
+  expect(await watcher.until(({ job }) => job === undefined)).toMatchObject({ activeState: 'inactive' });
 });

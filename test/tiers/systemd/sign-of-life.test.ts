@@ -7,7 +7,7 @@ import { PrivateManager } from './support/private-manager.ts';
 
 /**
  * The boot unit as it is shipped, with a script in the place of muster, and without the sandbox, for which a private manager has not
- * all devices: test/tiers/lab/sandbox.test.ts hears signs of life out of it.
+ * all devices: test/tiers/lab/sandbox.test.ts receives heartbeats from it.
  */
 async function bootUnit(script: string): Promise<string> {
   const text = await readFile(join(import.meta.dirname, '../../../units/muster.service'), 'utf8');
@@ -25,7 +25,7 @@ const systemds = [
 describe.each(systemds.filter(({ suite }) => suites.includes(suite)))(
   'the boot unit on systemd $version',
   ({ suite }) => {
-    it('hears a child of muster, and lets it go on for as long as it gives signs of life', async () => {
+    it('accepts notifications from a child of muster, and keeps running while heartbeats come', async () => {
       const script =
         'for i in 1 2 3 4 5; do systemd-notify STATUS=wait-$$i EXTEND_TIMEOUT_USEC=2000000; sleep 1; done; systemd-notify STATUS=done';
       const units = { 'muster.service': await bootUnit(script) };
@@ -51,7 +51,7 @@ describe.each(systemds.filter(({ suite }) => suites.includes(suite)))(
       expect(await manager.systemctlChecked('show', '--value', '-p', 'NRestarts', 'muster.service')).not.toBe('0');
     });
 
-    it('does not begin again after a SIGTERM of an administrator', async () => {
+    it('does not restart after a SIGTERM from an administrator', async () => {
       const script = 'trap "exit 143" TERM; systemd-notify STATUS=waits; while :; do sleep 0.1; done';
       const text = (await bootUnit(script)).replace('TimeoutStartSec=2s', 'TimeoutStartSec=1h');
       await using manager = await PrivateManager.start({ scope: 'system', suite, units: { 'muster.service': text } });

@@ -70,7 +70,7 @@ describe('an array that is off for longer than the login unit tries', () => {
     await node.heal('san0', 'san1');
   };
 
-  it('is used at once with the recipe, also in a later attempt', async () => {
+  it('is used at once with the recipe, also in a later invocation', async () => {
     await begin('muster', withFile(`${recipe}deadline: 1min\n`));
     await bootWithoutArray();
     await expectStartSoonAfter(node, powerOn);

@@ -70,7 +70,7 @@ it('a server that comes after the mount of the boot has given up is used at once
   });
 });
 
-it('a /home that hangs keeps no later attempt of the boot from starting the cluster', async () => {
+it('a /home that hangs keeps no later invocation from starting the cluster', async () => {
   await begin(async () => {
     await node.write('/etc/fstab', fstabLine('/home'));
     await node.write(configPath, 'version: 1\ndeadline: 20s\nprerequisites:\n  storage: { path: /run/storage }\n');

@@ -66,8 +66,8 @@ export class Chromium implements AsyncDisposable {
     return browser;
   }
 
-  async open(address: string, look: Look): Promise<void> {
-    const { width, height = 900, scheme, media = 'screen' } = look;
+  async open(address: string, viewport: Look): Promise<void> {
+    const { width, height = 900, scheme, media = 'screen' } = viewport;
     this.complaints = [];
     this.requests = [];
     await this.#call('Emulation.setDeviceMetricsOverride', { width, height, deviceScaleFactor: 1, mobile: false });

@@ -43,15 +43,15 @@ export async function expectBootWaits(node: LabNode): Promise<void> {
   for (const unit of [gateUnit, 'multi-user.target']) expect(await hasJob(node, unit), `${unit} has a job`).toBe(true);
 }
 
-/** No event tells that muster has ignored something. Between two signs of life, it and its watcher have had time to react. */
+/** No event tells that muster has ignored something. Between two heartbeats, it and its watcher have had time to react. */
 export async function untilMusterHasGoneOn(node: LabNode): Promise<void> {
   const read = (): Promise<string> => node.read(`${runFolder}/life`).catch(() => '');
-  const signs = new Set([await read()]);
+  const heartbeats = new Set([await read()]);
   const hasTwoMore = async (): Promise<boolean> => {
-    const sign = await read();
-    return sign.startsWith('alive') && signs.add(sign).size > 2;
+    const heartbeat = await read();
+    return heartbeat.startsWith('alive') && heartbeats.add(heartbeat).size > 2;
   };
-  await poll('muster has given two more signs of life', patience, hasTwoMore, 100);
+  await poll('muster has written two more heartbeats', patience, hasTwoMore, 100);
 }
 
 /** muster writes the record when it begins to listen for requests, or when it parks. */

@@ -45,7 +45,7 @@ export function tellPackageStory(suite: Suite, manager: PackageManager): void {
 
     afterAll(() => lab.down());
 
-    it('comes and enables, starts and stops nothing', async () => {
+    it('is installed without enabling, starting or stopping anything', async () => {
       const running = await lives(...cluster);
       await run(...manager.install(currentPackage(manager)));
       expect(await files(...cluster, ...ours)).toEqual({ ...enabled(cluster), ...disabled(ours) });
@@ -66,10 +66,10 @@ export function tellPackageStory(suite: Suite, manager: PackageManager): void {
     it('has muster install copy no program, enable its units and leave the daemons enabled as they are', async () => {
       const running = await lives(...cluster);
       await node.write('/etc/muster/muster.yaml', config);
-      const said = await run('muster', 'install', '--verbose');
-      expect(said).not.toContain('wrote /usr');
-      expect(said).toContain('enabled muster-gate.service');
-      expect(said).not.toMatch(/^(en|dis)abled (corosync|pacemaker)/m);
+      const output = await run('muster', 'install', '--verbose');
+      expect(output).not.toContain('wrote /usr');
+      expect(output).toContain('enabled muster-gate.service');
+      expect(output).not.toMatch(/^(en|dis)abled (corosync|pacemaker)/m);
       expect(await files(...cluster, ...ours)).toEqual(enabled([...cluster, ...ours]));
       expect(await run('systemctl', 'show', '-P', 'FragmentPath', 'muster.service')).toMatch(ofPackage);
       expect(await lives(...cluster)).toEqual(running);
@@ -87,7 +87,7 @@ export function tellPackageStory(suite: Suite, manager: PackageManager): void {
       expect((await node.unit('corosync.service')).activeState).toBe('inactive');
     });
 
-    it('leaves it alone while it is removed, with the autostart put back, and the run brings the cluster up', async () => {
+    it('is removed during a wait: the autostart is restored, and the run still brings the cluster up', async () => {
       const waiting = await node.unit('muster.service');
       await run(...manager.remove);
       expect(await files(...cluster)).toEqual(enabled(cluster));
@@ -100,7 +100,7 @@ export function tellPackageStory(suite: Suite, manager: PackageManager): void {
       await node.waitForUnit('muster.service', 'inactive', 60_000);
     });
 
-    it('comes again, and neither an upgrade nor the older version stops or restarts a cluster that runs', async () => {
+    it('is reinstalled, upgraded and downgraded without stopping or restarting a running cluster', async () => {
       await run(...manager.install(currentPackage(manager)));
       await run('muster', 'install');
       expect(await files(...cluster, ...ours)).toEqual(enabled([...cluster, ...ours]));
@@ -111,7 +111,7 @@ export function tellPackageStory(suite: Suite, manager: PackageManager): void {
       expect(await lives(...cluster)).toEqual(running);
     });
 
-    it('goes, with the autostart put back and nothing started or stopped', async () => {
+    it('is removed with the autostart restored and nothing started or stopped', async () => {
       const running = await lives(...cluster);
       await run(...manager.remove);
       expect(await files(...cluster)).toEqual(enabled(cluster));
@@ -128,7 +128,7 @@ export function tellPackageStory(suite: Suite, manager: PackageManager): void {
       });
     }
 
-    it('leaves one that was installed by hand to start the node, until muster install takes its place', async () => {
+    it('lets a manually installed muster start the node, until muster install replaces it', async () => {
       const byHand = '/etc/systemd/system/muster.service';
       await node.write('/etc/muster/muster.yaml', config);
       expect((await node.installMuster()).exitCode).toBe(0);

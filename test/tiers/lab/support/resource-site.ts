@@ -83,13 +83,13 @@ export function eventually<Result>(check: () => Promise<Result>): Promise<Result
 /** Waits until `muster status` has exactly these obstacles. Their absence counts only if all checks have finished. */
 export async function awaitObstacles(node: LabNode, ...codes: readonly string[]): Promise<StatusDocument> {
   let last: StatusDocument | undefined;
-  const look = async () => {
+  const check = async () => {
     last = await statusOf(node);
     const isReady = last.daemons.every(({ unit, ready }) => ready === true || unit.includes('qdevice'));
     if (codes.length === 0 && last.unchecked.length > 0) return undefined;
     return isReady && last.obstacles.map(({ code }) => code).join() === codes.join() ? last : undefined;
   };
-  return poll(`"${codes.join()}" on ${node.name}`, 150_000, look, 700).catch(async (error: unknown) => {
+  return poll(`"${codes.join()}" on ${node.name}`, 150_000, check, 700).catch(async (error: unknown) => {
     const { stdout } = await node.exec(['crm_mon', '-1rfL']);
     throw new Error(`${JSON.stringify([last?.headline, last?.obstacles, last?.unchecked])}\n${stdout}`, {
       cause: error,

@@ -48,9 +48,9 @@ export async function startsOf(node: LabNode, unit: string): Promise<number> {
 }
 
 export async function startsOfAll(node: LabNode, units: readonly string[]): Promise<number[]> {
-  const told = await entries(node, '_PID=1', ...units.map(unit => `UNIT=${unit}`));
+  const logged = await entries(node, '_PID=1', ...units.map(unit => `UNIT=${unit}`));
   return units.map(unit => {
-    const own = told.filter(entry => entry.unit === unit && entry.invocation !== '');
+    const own = logged.filter(entry => entry.unit === unit && entry.invocation !== '');
     return new Set(own.map(entry => entry.invocation)).size;
   });
 }

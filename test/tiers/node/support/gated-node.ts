@@ -68,7 +68,7 @@ export function untilMusterWaits(node: LabNode, what = 'data'): Promise<string> 
   });
 }
 
-/** The boot has ended, although muster still waits. */
+/** The jobs are parked, and muster still waits. */
 export async function untilParked(node: LabNode): Promise<void> {
   await untilMusterWaits(node);
   await node.waitForUnit('multi-user.target');

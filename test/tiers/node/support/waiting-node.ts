@@ -44,7 +44,7 @@ export async function signalMain(node: LabNode, unit: string, signal: 'KILL' | '
 }
 
 export async function untilNextAttempt(node: LabNode): Promise<void> {
-  await poll('the next attempt runs', patience, async () => {
+  await poll('the next invocation runs', patience, async () => {
     const { restarts, subState } = await node.unit('muster.service');
     return restarts > 0 && subState === 'start';
   });

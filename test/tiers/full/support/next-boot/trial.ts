@@ -63,11 +63,11 @@ export function testChanges(manager: Manager, harmful: readonly Change[], harmle
   const own = [...harmful, ...harmless].filter(change => change.manager === manager);
   test.each(own.map(change => [change.title, change] as const))('%s', async (_, change) => {
     const { ofPlan, ofStatus, findings, cameBack } = await play(change);
-    const said = [
+    const details = [
       ofPlan.outcome,
       ...(ofPlan.outcome === 'unknown' ? findings : ofPlan.reasons).map(({ code }) => code),
     ];
-    expect(said, JSON.stringify(ofPlan)).toContain(change.says ?? 'starts');
+    expect(details, JSON.stringify(ofPlan)).toContain(change.says ?? 'starts');
     // On a busy machine, monitoring may not get all its answers in time.
     const hasTimedOut = ofStatus?.unfinished ?? ofStatus?.unknown.join().includes('has not answered in time');
     if (!hasTimedOut) expect(ofStatus?.outcome).toBe(ofPlan.outcome);

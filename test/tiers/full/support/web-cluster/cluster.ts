@@ -51,8 +51,8 @@ export async function isSettled(node: LabNode, ...patterns: readonly RegExp[]): 
 }
 
 export async function awaitSettled(node: LabNode, ...patterns: readonly RegExp[]): Promise<void> {
-  const look = (): Promise<boolean> => isSettled(node, ...patterns);
-  await poll(`an idle cluster with ${patterns.join(' ')}`, patience, look, 500).catch(async (error: unknown) => {
+  const check = (): Promise<boolean> => isSettled(node, ...patterns);
+  await poll(`an idle cluster with ${patterns.join(' ')}`, patience, check, 500).catch(async (error: unknown) => {
     throw new Error(`${String(error)}\n${await clusterStatus(node)}\n${(await node.journal()).slice(-4_000)}`, {
       cause: error,
     });

@@ -42,12 +42,12 @@ export async function rebootAndTakeOver(lab: Lab, { staysOut = 'false', skip }: 
 /** Resolves with true, or with the evidence that n2 stays out. */
 function awaitJoin(lab: Lab, staysOut: string): Promise<true | string> {
   const n2 = lab.node('n2');
-  const look = async (): Promise<boolean | string> => {
+  const check = async (): Promise<boolean | string> => {
     const { exitCode, stdout } = await n2.exec(['sh', '-ec', staysOut]);
     if ((await hasJoined(lab)) || (await isFencing(lab))) return true;
     return exitCode === 0 && `${stdout}\n${await n2.journal('muster')}`;
   };
-  return poll('n2 joins or shows why not', patience, look, 700).catch(async (error: unknown) => {
+  return poll('n2 joins or shows why not', patience, check, 700).catch(async (error: unknown) => {
     throw new Error(`${String(error)}\n${await n2.journal('muster')}`, { cause: error });
   });
 }

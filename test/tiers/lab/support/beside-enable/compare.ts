@@ -58,7 +58,7 @@ export function compareBesideEnable(lives: readonly Life[]): void {
       const [beside, end] = await both(happenAsExpected(plain, life, event), happen(muster, life, event, 'muster'));
       if (!beside || !end) return skip(ownFault);
       const faults = faultsOf(end, beside, event);
-      if (faults.length > 0) throw new Error(`muster's node: ${faults.join(', ')}\n${await tell(muster, end)}`);
+      if (faults.length > 0) throw new Error(`muster's node: ${faults.join(', ')}\n${await describeNode(muster, end)}`);
       await withStory(muster, async () => {
         for (const check of event.checks ?? []) await check(muster, plain);
         await (event.fallsBack ? expectLoudFallback(muster) : expectNoFallback(muster));
@@ -70,7 +70,7 @@ export function compareBesideEnable(lives: readonly Life[]): void {
 async function happenAsExpected(plain: LabNode, life: Life, event: Event): Promise<NodeState> {
   const state = await happen(plain, life, event, 'enable');
   if (clusterOf(state) === (event.plain ?? event.wanted)) return state;
-  throw new Error(`with systemctl enable: ${await tell(plain, state)}`);
+  throw new Error(`with systemctl enable: ${await describeNode(plain, state)}`);
 }
 
 async function withStory(node: LabNode, action: () => Promise<void>): Promise<void> {
@@ -127,13 +127,13 @@ async function rest(node: LabNode, life: Life, event: Event): Promise<NodeState>
   return await poll('it is at rest', timeoutMs, isAtRest, 200).catch(async (error: unknown) => {
     if (state === undefined) throw error;
     // The summary of a test run shows only the first line.
-    throw new Error(`${String(error)}; pending: ${state.pending.join(', ')}\n${await tell(node, state)}`, {
+    throw new Error(`${String(error)}; pending: ${state.pending.join(', ')}\n${await describeNode(node, state)}`, {
       cause: error,
     });
   });
 }
 
-async function tell(node: LabNode, { active, pending }: NodeState): Promise<string> {
+async function describeNode(node: LabNode, { active, pending }: NodeState): Promise<string> {
   const report = (await node.exec(['sh', '-c', 'command -v muster && muster report'])).stdout;
   return `active: ${active.join(' ')}\npending: ${pending.join(', ')}\n${report}\n${await story(node)}`;
 }

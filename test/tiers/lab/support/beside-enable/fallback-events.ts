@@ -34,12 +34,12 @@ function cannotRun(title: string, ...steps: readonly Step[]): Event {
 
 const secondAttemptGivesSigns: Step = async node =>
   await poll(
-    'a later attempt has given a sign of life',
+    'a later invocation has written a heartbeat',
     0,
     async () => {
       const { restarts, invocationId } = await node.unit('muster.service');
-      const sign = await node.read('/run/muster/life').catch(() => '');
-      return restarts > 0 && sign.startsWith('alive') && sign.includes(invocationId);
+      const heartbeat = await node.read('/run/muster/life').catch(() => '');
+      return restarts > 0 && heartbeat.startsWith('alive') && heartbeat.includes(invocationId);
     },
     200,
   );
