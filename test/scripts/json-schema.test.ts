@@ -29,7 +29,7 @@ function accepts(value: unknown): boolean {
   return validate(value) === true;
 }
 
-describe('the schema accepts', () => {
+describe('what the schema takes', () => {
   it.each(yamlFiles('examples'))('examples/%s', name => {
     expect([accepts(valueOf(read(`examples/${name}`))), validate.errors]).toEqual([true, null]);
   });
@@ -70,18 +70,18 @@ const onlyMusterSees = [
   'yaml-1-1',
 ];
 
-describe('the schema rejects', () => {
+describe('what the schema refuses', () => {
   const bad = yamlFiles('test/config/bad').flatMap(name => {
     const value = valueOf(read(`test/config/bad/${name}`));
     return value === undefined ? [] : [{ name: name.replace('.yaml', ''), value }];
   });
 
   it.each(bad.map(({ name }) => name).filter(name => !onlyMusterSees.includes(name)))('bad/%s.yaml', name => {
-    expect(accepts(bad.find(entry => entry.name === name)?.value)).toBe(false);
+    expect(accepts(bad.find(one => one.name === name)?.value)).toBe(false);
   });
 
   it.each(onlyMusterSees)('not bad/%s.yaml, which is wrong in a way that no schema can express', name => {
-    expect(accepts(bad.find(entry => entry.name === name)?.value)).toBe(true);
+    expect(accepts(bad.find(one => one.name === name)?.value)).toBe(true);
   });
 
   it.each<[string, unknown]>([
@@ -106,7 +106,7 @@ describe('the schema rejects', () => {
   });
 });
 
-describe('the schema', () => {
+describe('the schema as such', () => {
   it('is a valid one of draft 7', () => {
     expect(new Ajv().validateSchema(schema)).toBe(true);
   });
@@ -143,7 +143,7 @@ describe('the schema', () => {
     const { onUnmet } = schema['properties'] as Record<string, JsonSchema>;
     for (const field of [state, onUnmet]) {
       const meanings = (field?.['enumDescriptions'] ?? []) as unknown[];
-      expect(meanings.map(meaning => typeof meaning)).toEqual((field?.['enum'] as unknown[]).map(() => 'string'));
+      expect(meanings.map(each => typeof each)).toEqual((field?.['enum'] as unknown[]).map(() => 'string'));
     }
   });
 

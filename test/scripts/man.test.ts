@@ -40,7 +40,7 @@ describe.each([
     expect(text).toContain('1.2.3');
   });
 
-  test('has the usual sections', () => {
+  test('has the sections that one looks for', () => {
     for (const title of ['NAME', 'SYNOPSIS', 'DESCRIPTION', 'EXAMPLES', '"SEE ALSO"'])
       expect(text).toContain(`\n.SH ${title}\n`);
   });
@@ -54,13 +54,13 @@ test('muster(8) has every verb and every option that --help shows', () => {
   }
 });
 
-test('muster(8) lists the formats of each verb that has more than text and json', () => {
+test('muster(8) tells of each verb that has more forms than text and json which these are', () => {
   const text = musterPage('1', '2026-03-01');
   for (const { name, formats = [] } of verbs as readonly VerbDefinition[]) {
     const [, own = ''] = new RegExp(`^\\\\fBmuster ${name}\\\\fR(.*?)(?:^\\\\fBmuster |^\\.S)`, 'ms').exec(text) ?? [];
     expect(own).not.toBe('');
-    const [, description = ''] = /^\\fB\\-\\-format\\fR(.*?)^\./ms.exec(own) ?? [];
-    expect(formats.filter(format => !description.includes(bold(format)))).toEqual([]);
+    const [, told = ''] = /^\\fB\\-\\-format\\fR(.*?)^\./ms.exec(own) ?? [];
+    expect(formats.filter(format => !told.includes(bold(format)))).toEqual([]);
   }
 });
 
