@@ -15,7 +15,7 @@ function dateOf(release: string): string {
   const epoch = process.env['SOURCE_DATE_EPOCH'];
   if (epoch !== undefined && /^\d{1,11}$/.test(epoch)) return dayOf(new Date(Number(epoch) * 1000));
   const changes = readFileSync(new URL('CHANGELOG.md', root), 'utf8');
-  const line = changes.split('\n').find(candidate => candidate.startsWith(`## [${release}]`));
+  const line = changes.split('\n').find(each => each.startsWith(`## [${release}]`));
   return /\d{4}-\d\d-\d\d/.exec(line ?? '')?.[0] ?? dayOf(new Date());
 }
 
