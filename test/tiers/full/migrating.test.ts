@@ -120,7 +120,7 @@ describe('a node that was started by', () => {
   const findings = async (node: LabNode) =>
     (JSON.parse((await node.muster(['plan', '--format', 'json'])).stdout) as { findings: SavedFinding[] }).findings;
 
-  it.each(oldWays)('$title: the plan tells of it', async ({ name, findings: expected }) => {
+  it.each(oldWays)('$title: muster plan reports it', async ({ name, findings: expected }) => {
     const found = await findings(lab.node(name));
     for (const { code, message } of expected)
       expect(found).toContainEqual(
@@ -202,8 +202,8 @@ describe('a node of three that was started by a site script', () => {
         .replace('timeout: 1min', 'timeout: 1s'),
     });
     const others = lab.nodes.filter(({ name }) => name !== 'n1');
-    await Promise.all(others.map(one => one.boot()));
-    await Promise.all(others.map(one => one.systemctl('start', 'corosync', 'pacemaker', 'pcsd')));
+    await Promise.all(others.map(peer => peer.boot()));
+    await Promise.all(others.map(peer => peer.systemctl('start', 'corosync', 'pacemaker', 'pcsd')));
     await poll('the cluster of the others', 30_000, async () =>
       (await lab.node('n2').execChecked(['crm_mon', '-1'])).match(/Online: .*\bn2 n3\b/),
     );

@@ -16,10 +16,10 @@ describe.each(suites)('two nodes with the pcs of %s', suite => {
     [node, peer] = [lab.node('n1'), lab.node('n2')];
     await deploy(node, { config: 'version: 1\n', atBoot: false });
     await Promise.all(
-      lab.nodes.map(async each => {
-        await each.boot();
-        await each.execChecked(['chpasswd'], { input: 'hacluster:secret' });
-        await each.systemctl('start', 'pcsd.service');
+      lab.nodes.map(async member => {
+        await member.boot();
+        await member.execChecked(['chpasswd'], { input: 'hacluster:secret' });
+        await member.systemctl('start', 'pcsd.service');
       }),
     );
     await peer.write(confPath, (await peer.read(confPath)).replace('two_node: 1', 'two_node: 1\n  wait_for_all: 0'));
@@ -33,12 +33,12 @@ describe.each(suites)('two nodes with the pcs of %s', suite => {
     expect(await found()).toEqual([]);
   });
 
-  it('are found to have another corosync.conf, by where it differs', async () => {
+  it('are reported with the place where their corosync.conf differs', async () => {
     await node.execChecked(['pcs', 'host', 'auth', 'n1', 'n2', '-u', 'hacluster', '-p', 'secret']);
     expect(await found()).toEqual([['corosync-conf-differs', expect.stringMatching(/n2.*quorum\.wait_for_all/)]]);
   });
 
-  it('are in order once pcs has sent it to all', async () => {
+  it('have no finding once pcs has synced the file', async () => {
     await node.execChecked(['pcs', 'cluster', 'sync', 'corosync']);
     expect(await found()).toEqual([]);
   });

@@ -27,8 +27,8 @@ describe.each(inTurn(suites))('recovery by hand on one of two nodes, %s', suite 
     lab = await Lab.create({ nodes: 2, suite, daemons: 'dummy-pcsd' });
     node = lab.node('n1');
     await deploy(node, { config: 'version: 1\nimplicit: false\n', atBoot: false });
-    await Promise.all(lab.nodes.map(one => one.boot()));
-    await Promise.all(lab.nodes.map(one => one.systemctl('start', 'corosync', 'pacemaker', 'pcsd')));
+    await Promise.all(lab.nodes.map(member => member.boot()));
+    await Promise.all(lab.nodes.map(member => member.systemctl('start', 'corosync', 'pacemaker', 'pcsd')));
   }, 60_000);
   beforeEach(bothOnline, 100_000);
   afterEach(async () => {
@@ -77,7 +77,7 @@ describe.each(inTurn(suites))('recovery by hand on one of two nodes, %s', suite 
     ['corosync', 'kill -STOP $(pidof corosync)', 'corosync'],
     ['pcsd', 'systemctl kill --signal=STOP pcsd', 'pcsd'],
   ] as const;
-  it.each(isFull ? stalls : stalls.slice(0, 1))('tells a stalled daemon to go on: %s', async (_, script, unit) => {
+  it.each(isFull ? stalls : stalls.slice(0, 1))('resumes a stalled daemon: %s', async (_, script, unit) => {
     const before = await pids();
     await shell(node, script);
     const { exitCode, stderr } = await up('--recover', '--yes');
