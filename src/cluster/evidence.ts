@@ -88,8 +88,6 @@ export interface FoundCause {
   readonly seen: string;
 }
 
-export const noCause = 'muster does not recognise the cause';
-
 export interface Repair {
   readonly remedy: string;
   readonly rerun: Rerun;
@@ -115,3 +113,5 @@ export interface Running {
   /** True if messages may quote the journal. Those of a run must not, because every user can read its report. */
   readonly quotesLogs?: boolean;
 }
+
+export { noCause } from './remedies.ts';

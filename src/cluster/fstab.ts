@@ -1,4 +1,5 @@
 /** Parses /etc/fstab, and finds the device or the servers in the source of a mount. */
+import { unescapeOctal } from '../lib/octal-escapes.ts';
 import { mountUnitName, simplifyPath } from '../systemd/unit-name.ts';
 
 export const fstabPath = '/etc/fstab';
@@ -18,11 +19,6 @@ export function readFstab(text: string): Mount[] {
     if (first.startsWith('#') || path === undefined) return [];
     return [{ source: unescapeOctal(first), path, type, options: options.split(','), unit: mountUnitName(path) }];
   });
-}
-
-/** Decodes octal escapes, such as `\040` for a space, which /etc/fstab and /proc/self/mountinfo use in paths. */
-export function unescapeOctal(word: string): string {
-  return word.replaceAll(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(parseInt(octal, 8)));
 }
 
 /**

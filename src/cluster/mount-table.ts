@@ -1,7 +1,7 @@
 /** Reads the kernel's table of current mounts, which proc_pid_mountinfo(5) describes. */
 import { logError } from '../lib/debug-log.ts';
+import { unescapeOctal } from '../lib/octal-escapes.ts';
 import type { Files } from '../ports.ts';
-import { unescapeOctal } from './fstab.ts';
 
 export interface Mounted {
   readonly path: string;

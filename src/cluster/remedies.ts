@@ -12,6 +12,8 @@ export function enableCluster(services: Services): string {
   return last === pacemaker ? enableMember : `systemctl enable ${shellQuote(last)}`;
 }
 
+export const noCause = 'muster does not recognise the cause';
+
 export const seeLastBoot = 'journalctl -b -1 -e';
 
 export const addQuorumDevice = 'add a quorum device: pcs quorum device add model net host=HOST algorithm=ffsplit';

@@ -1,30 +1,26 @@
 /**
- * Waits for the prerequisites and starts the services. The "stack" is corosync, pacemaker and the services before them.
+ * Repeats the steps of run.ts if the stack fails. The "stack" is corosync, pacemaker and the services before them.
  * By default muster leaves a stack running that does not become ready. `stack.attempts` makes muster stop it and try
  * again, and `stack.onFailure: stop` also stops it after the last attempt.
  */
-import { gateUnit } from '../gate/units.ts';
 import { abandonedLockspace } from '../cluster/dlm.ts';
 import { behindTheCluster, corosync, pacemaker, pacemakerRemote, qdevice } from '../cluster/units.ts';
-import { timedOut, untilAborted, within } from '../lib/async.ts';
+import { gateUnit } from '../gate/units.ts';
+import { untilAborted } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
-import type { Milliseconds } from '../lib/duration.ts';
-import { clauses, listing } from '../lib/text.ts';
-import { isUp, SystemdError } from '../systemd/systemd.ts';
+import { clauses } from '../lib/text.ts';
 import { unmetKernelCondition, whyKeptByKernel } from '../systemd/failures.ts';
-import { warnIfGivenUpTooSoon, warnIfMetAfterBoot } from './boot-notes.ts';
+import { isUp } from '../systemd/systemd.ts';
+import type { ActiveRun } from './begin-run.ts';
 import type { BootQueue } from './boot-queue.ts';
-import { isBoot, leavesDaemonsOut, stackOf, unitsOf, warn, type RunContext, type StackState } from './context.ts';
-import { endsWell, type Ending } from './ending.ts';
-import type { OutsideStart } from './event.ts';
-import { heldAsDisabled, watchJobsAhead } from './gate.ts';
-import type { Inquiry } from './inquiry.ts';
-import { degradedWithout, startedOutside, warnOfUnmet, whenStarted } from './outside-start.ts';
+import { isBoot, leavesDaemonsOut, stackOf, unitsOf, type RunContext } from './context.ts';
+import { convertErrorToEnding } from './end-run.ts';
+import type { Ending } from './ending.ts';
 import { heldByGuard } from './rejoin.ts';
-import { namesLeftOut, startInOrder } from './start-in-order.ts';
 import { rollBack } from './stop-in-order.ts';
-import { heldByConflict, StopOrders } from './stop-orders.ts';
-import { unusableService, Waits } from './wait.ts';
+import { StopOrders } from './stop-orders.ts';
+import { unusableService } from './unusable-service.ts';
+import { Waits } from './wait.ts';
 
 /**
  * The cluster daemons. A retry stops and starts the services of muster.yaml up to the last of these, but not pcsd or
@@ -32,28 +28,36 @@ import { unusableService, Waits } from './wait.ts';
  */
 const daemons = [corosync, qdevice, pacemaker, pacemakerRemote];
 
-/** If all is there, the wait takes less time than this, and the services are active before the second limit. */
-const slowWait: Milliseconds = 1000;
-const slowStart: Milliseconds = 5000;
+/** The steps of one attempt: wait, start and verify. */
+type AttemptSteps = (waits: Waits) => Promise<Ending>;
 
 /**
- * Starts the cluster, and retries until it works or `stack.attempts` is used up. Never stops a cluster that was already
- * running.
+ * Checks that this node may start at all, and then runs `steps` until the cluster works or `stack.attempts` is used up.
+ * Never stops a cluster that was already running.
  */
-export async function bringUp(context: RunContext, inquiry: Inquiry, queue: BootQueue): Promise<Ending> {
+export async function runStackAttempts(activeRun: ActiveRun, steps: AttemptSteps): Promise<Ending> {
+  const { context, queue } = activeRun;
+  try {
+    const hopeless = await untilAborted(preflight(context), context.stop.signal);
+    if (hopeless) return hopeless;
+
+    queue.begin();
+    const held = await untilAborted(heldByGuard(context), context.stop.signal);
+    if (held) return held;
+
+    return await retryWhileStackFails(activeRun, steps);
+  } catch (error) {
+    return convertErrorToEnding(context, error);
+  }
+}
+
+async function retryWhileStackFails({ context, diagnostics, queue }: ActiveRun, steps: AttemptSteps): Promise<Ending> {
   const { config, stop } = context;
-  const hopeless = await untilAborted(preflight(context), stop.signal);
-  if (hopeless) return hopeless;
-
-  queue.begin();
-  const held = await untilAborted(heldByGuard(context), stop.signal);
-  if (held) return held;
-
   const { attempts, onFailure } = config.stack;
   const units = unitsOf(config);
   const stack = units.slice(0, units.findLastIndex(unit => daemons.includes(unit)) + 1);
   for (let number = 1; ; number += 1) {
-    const ending = await attempt(context, inquiry, queue);
+    const ending = await runAttempt(context, queue, steps);
     if (!hasOwnStackFailed(context, stack, ending)) return ending;
 
     const objection = number < attempts ? await objectionToRetry(context, ending) : undefined;
@@ -62,7 +66,7 @@ export async function bringUp(context: RunContext, inquiry: Inquiry, queue: Boot
     const giveUp = (note = ''): Ending => ({ ...ending, reason: clauses(ending.reason, count, note, objection) });
     if (isLast) {
       // Begin to diagnose the failure now, because muster may stop corosync and pacemaker next.
-      void inquiry.diagnose(ending);
+      void diagnostics.diagnose(ending);
       if (onFailure === 'leave') return giveUp();
     }
 
@@ -75,6 +79,17 @@ export async function bringUp(context: RunContext, inquiry: Inquiry, queue: Boot
 
     stop.signal.throwIfAborted();
     prepareRetry(context, queue, { attempt: number + 1, reason: ending.reason, hasStoppedStack: stopped === true });
+  }
+}
+
+async function runAttempt(context: RunContext, queue: BootQueue, steps: AttemptSteps): Promise<Ending> {
+  using stopOrders = new StopOrders(context, queue.bootWait);
+  const waits = new Waits(context, queue, stopOrders);
+  try {
+    const ending = await steps(waits);
+    return await stopOrders.explain(ending);
+  } finally {
+    waits.watchlist.abandon();
   }
 }
 
@@ -146,122 +161,4 @@ async function objectionToRetry({ probes, stop }: RunContext, { hopeless }: Endi
   if (hopeless) return 'not started again: another attempt would not help';
   if (!(await probes.waitsForAll(stop.signal))) return undefined;
   return 'not started again: without quorum it only waits for its peers (wait_for_all, which two_node implies)';
-}
-
-/** Makes one attempt to start the cluster: waits for the prerequisites, then starts the services in order. */
-async function attempt(context: RunContext, inquiry: Inquiry, queue: BootQueue): Promise<Ending> {
-  using stopOrders = new StopOrders(context, queue.bootWait);
-  const waits = new Waits(context, queue, stopOrders);
-  try {
-    return await stopOrders.explain(await waitAndStart(context, inquiry, waits));
-  } finally {
-    waits.watchlist.abandon();
-  }
-}
-
-async function waitAndStart(context: RunContext, inquiry: Inquiry, waits: Waits): Promise<Ending> {
-  const { ports, stop } = context;
-  const { queue, stopOrders } = waits;
-  const stack = stackOf(context);
-  // The cluster is already up, so checking the node's set-up for problems now delays no start.
-  if (stack === 'running' && !context.recover) void inquiry.findings();
-  if (stack === 'corosync-alone' && hasPacemakerEnded(context)) {
-    // Somebody may have stopped pacemaker while muster.service restarted.
-    await untilAborted(stopOrders.heed(), stop.signal);
-    if (stopOrders.held) return stopOrders.held;
-  }
-  if (stack !== 'down') return await continueAtOnce(context, waits, stack, whenStarted(context));
-
-  waits.watchlist.startImplicitChecks();
-  const asking = Promise.all([watchJobsAhead(context, queue), stopOrders.heed()]);
-  const answers = await within(asking, context.config.deadline, ports.clock, stop.signal);
-  if (answers === timedOut) throw new SystemdError('systemd-late');
-  const [gate] = answers;
-  const wait = await inquiry.checkIfSlow(waits.atTheGate(gate), slowWait);
-  switch (wait.is) {
-    case 'ended':
-      return wait.ending;
-    case 'started-elsewhere':
-      return await continueAtOnce(context, waits, wait.stack, 'during-wait');
-    case 'open':
-      break;
-  }
-
-  warnOfUnproved(context, waits);
-  if (context.dryRun) return dryRunEnding(context, waits);
-  if (waits.missing.size === 0) warnIfMetAfterBoot(context, queue.keptBoot);
-  const [disabled, conflict] = await Promise.all([
-    heldAsDisabled(context, queue),
-    heldByConflict(context, queue.parkedDaemons),
-  ]);
-  const ending = disabled ?? conflict ?? (await inquiry.checkIfSlow(startInOrder(context, waits), slowStart));
-  if (endsWell(ending)) await warnIfGivenUpTooSoon(context, queue.keptBoot, waits.missing);
-  return ending;
-}
-
-function hasPacemakerEnded({ progress, lastOwnStop = 0 }: RunContext): boolean {
-  return (progress.facts.get(pacemaker)?.activeExitAt ?? 0) > lastOwnStop;
-}
-
-/**
- * Warns of each prerequisite that counts as met although muster could not verify it. The warning says how to make it
- * verifiable.
- */
-function warnOfUnproved(context: RunContext, { watchlist }: Waits): void {
-  for (const { name } of context.config.prerequisites) {
-    const { status, reason, hint } = watchlist.observationOf(name);
-    if (status === 'met' && hint !== undefined) warn(context, 'unproved', `prerequisite ${name}: ${reason}`, hint);
-  }
-}
-
-/**
- * The cluster or corosync alone is already running, so the run does not wait. It checks the prerequisites once for the
- * report, starts in order what is down, and verifies every service.
- */
-async function continueAtOnce(
-  context: RunContext,
-  waits: Waits,
-  stack: StackState,
-  when: OutsideStart,
-): Promise<Ending> {
-  const { config, dryRun } = context;
-  context.orders.accept([]);
-  context.emit({ type: 'stack-found', when });
-  if (stack === 'corosync-alone' && !context.recover) {
-    const message = `${corosync} was already running without pacemaker, so this node votes and its peers may fence it. muster started pacemaker at once, without waiting`;
-    const remedy =
-      'nothing to do if an earlier run of muster was killed; otherwise see what starts corosync at boot: muster plan';
-    warn(context, 'corosync-alone', message, remedy);
-  }
-
-  const skipReason = when === 'during-wait' ? startedOutside : 'not waited for, because the cluster is already running';
-  const checking = waits.watchlist.lookOnce(waits.awaitedBy(dryRun ? [] : config.services), skipReason);
-  if (dryRun) {
-    const outcome = namesLeftOut(context).length > 0 ? 'degraded' : 'ready';
-    const reason = 'dry run: the cluster is already running; muster up would start what is down';
-    return degradedWithout(context, { outcome, reason, advice: '' }, when, await checking);
-  }
-
-  const [unmet, ending] = await Promise.all([checking, startInOrder(context, waits)]);
-  warnOfUnmet(context, waits.watchlist, when, unmet);
-  return degradedWithout(context, ending, when, unmet);
-}
-
-function dryRunEnding(context: RunContext, waits: Waits): Ending {
-  const { leftOut } = context.progress;
-  const isUnmet = (name: string) => !leftOut.has(name) && waits.watchlist.observationOf(name).status !== 'met';
-  const waiting = context.config.services.filter(service => waits.waitsFor(service));
-  const later = clauses(
-    ...waiting.map(one => listing(`${one.unit} would then wait for`, one.requires.filter(isUnmet))),
-  );
-
-  const without = namesLeftOut(context);
-  const first = without.filter(name => leftOut.get(name)?.by === undefined);
-  const onRequest = without.filter(name => !first.includes(name));
-
-  const what = `everything${without.length > 0 ? ' else' : ''} that ${later ? 'corosync needs' : 'is required'}`;
-  const met = `dry run: ${what} is met, so muster up would start the services ${first.length > 0 ? 'then' : 'now'}`;
-  const unchecked = listing('not checked, because muster up starts a unit for it first:', first);
-  const reason = clauses(met, later, listing('skipped:', onRequest), unchecked);
-  return { outcome: waits.missing.size + without.length > 0 ? 'degraded' : 'ready', reason, advice: '' };
 }

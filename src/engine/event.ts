@@ -220,6 +220,8 @@ interface Events {
   'run-ended': Verdict & { outcome: Outcome; exitCode: number; heldBy?: string };
 }
 
+export type EmitRunEvent = (body: RunEventBody) => void;
+
 export type StopCause = 'SIGINT' | 'SIGTERM' | 'shutdown';
 
 /** Takes the engine's events. A sink must not throw. If it does, the run drops it and continues. */

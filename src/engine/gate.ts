@@ -1,6 +1,4 @@
-/** Finds what may delay the cluster when all prerequisites are met: jobs of systemd, and `pcs cluster disable`. */
-import { earlierStartsTarget, isClusterDisabled } from '../gate/enabled.ts';
-import { enableCluster, forThisNode } from '../cluster/remedies.ts';
+/** Watches the jobs that systemd has queued ahead of the cluster, which delay it even if all prerequisites are met. */
 import { agentDepsTarget, corosync, managerOf, sbds } from '../cluster/units.ts';
 import { prerequisiteUnits, unitsUnderTheCluster, type PrerequisiteUnit } from '../config/prerequisite-units.ts';
 import { ignoreAbort, scope, timedOut, within } from '../lib/async.ts';
@@ -10,7 +8,7 @@ import { shellQuote } from '../lib/shell.ts';
 import { shortList } from '../lib/text.ts';
 import { isUp, type UnitState } from '../systemd/systemd.ts';
 import type { BootQueue } from './boot-queue.ts';
-import { isBoot, isGateShut, leavesDaemonsOut, unitsOf, warn, type RunContext } from './context.ts';
+import { isGateShut, unitsOf, warn, type RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
 import { requestStart } from './job.ts';
 
@@ -208,21 +206,4 @@ export async function blockedEnding(
   };
 }
 
-/**
- * The unit name that reports give in `heldBy` after `pcs cluster disable`. No such unit exists, but other programs rely
- * on this value.
- */
-export const heldByDisable = earlierStartsTarget;
-
-/**
- * Returns the outcome `held` at boot if `pcs cluster disable` was run. A manual `muster up` still starts the cluster.
- */
-export async function heldAsDisabled(context: RunContext, queue: BootQueue): Promise<Ending | undefined> {
-  const { config, ports } = context;
-  const services = leavesDaemonsOut(context) ? queue.enabledAtBoot : config.services;
-  if (!isBoot(context) || !(await isClusterDisabled({ services }, ports))) return undefined;
-  const reason = 'the cluster was disabled on this node while muster waited, so muster does not start it';
-  const step = 'then: muster up';
-  const advice = await forThisNode(`to start it: ${enableCluster(services)}; ${step}`, ports.files);
-  return { outcome: 'held', reason, advice, step, culprit: heldByDisable };
-}
+export { heldByDisable } from './disabled-cluster.ts';

@@ -38,8 +38,13 @@ export class Inquiry {
    */
   async checkIfSlow<Result>(step: Promise<Result>, delay: Milliseconds): Promise<Result> {
     using timer = scope();
-    void this.#context.ports.clock.sleep(delay, timer.signal).then(() => this.findings(), ignoreAbort(timer.signal));
+    this.scheduleSetUpCheck(delay, timer.signal);
     return await step;
+  }
+
+  /** Begins the checks of the set-up after `delay`, unless `cancel` aborts first. */
+  scheduleSetUpCheck(delay: Milliseconds, cancel: AbortSignal): void {
+    void this.#context.ports.clock.sleep(delay, cancel).then(() => this.findings(), ignoreAbort(cancel));
   }
 
   /**

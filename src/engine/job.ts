@@ -8,6 +8,7 @@ import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { ReasonCode } from '../lib/reason-code.ts';
 import { listing } from '../lib/text.ts';
+import { jobInTheWay, whyNotStarted, whyRefused, type DownCode } from '../systemd/failures.ts';
 import {
   isInactive,
   isUp,
@@ -17,8 +18,9 @@ import {
   type Refusal,
   type UnitState,
 } from '../systemd/systemd.ts';
-import { jobInTheWay, whyNotStarted, whyRefused, type DownCode } from '../systemd/failures.ts';
-import { isBoot, Wakeup, type RunContext } from './context.ts';
+import { isBoot, type RunContext } from './context.ts';
+import { throwAtShutdown } from './shutdown.ts';
+import { Wakeup } from './wakeup.ts';
 
 /**
  * Asks systemd to start a unit, unless muster was told to stop. In that case it throws `Stopped` synchronously. Await
@@ -247,48 +249,4 @@ export async function hasStopped(
     await changes.next(clock, by, signal);
   }
   return true;
-}
-
-/**
- * Stops the run as soon as a shutdown begins. A manual `muster up` would get its SIGTERM only at the end of the
- * shutdown.
- */
-export function stopAtShutdown({ unitStates, stop }: RunContext): void {
-  unitStates.onChange('shutdown.target', ({ activeState, job }) => {
-    // A job on the inactive shutdown.target can only be a start, so a shutdown has begun. Do not ask systemd to confirm
-    // that, because D-Bus may be gone before it answers.
-    if (activeState === 'inactive' && job) stop.request('shutdown');
-  });
-  unitStates.follow(['shutdown.target']).catch(logError);
-}
-
-/** muster waits this long for systemd to say whether the system is shutting down. */
-const answerLimit: Milliseconds = 250;
-
-/**
- * Asks systemd whether the system is shutting down, and stops the run if so. At a shutdown, SIGTERM arrives before the
- * D-Bus signal that would explain it.
- */
-export async function noticeShutdown({ ports, stop, finished }: RunContext): Promise<void> {
-  const isStopping = async (): Promise<boolean> => {
-    const state = await ports.systemd.systemState();
-    // systemd 239 calls a shutdown `starting` if the boot has not ended.
-    if (state !== 'starting') return state === 'stopping';
-    return (await ports.systemd.list(['shutdown.target'])).some(({ job }) => job?.type === 'start');
-  };
-  const answer = await within(isStopping(), answerLimit, ports.clock, finished).catch(logErrorAndUse(false));
-  // Late in a shutdown, D-Bus is gone and systemd cannot answer. Process 1 is then named systemd-shutdown, so check
-  // that name too.
-  const firstProcess = () => ports.files.read('/proc/1/comm').catch(logError);
-  const goesDown = answer === true || (await firstProcess())?.startsWith('systemd-shutdow');
-  if (goesDown && !finished.aborted) stop.request('shutdown');
-}
-
-/**
- * Throws `Stopped` if the system is shutting down. systemd then cancels or refuses every start, which must not count as
- * a failure of the unit.
- */
-export async function throwAtShutdown(context: RunContext): Promise<void> {
-  await noticeShutdown(context);
-  context.stop.signal.throwIfAborted();
 }

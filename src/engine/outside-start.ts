@@ -1,14 +1,56 @@
-/** Reports a cluster that something other than this run has started, and the prerequisites that it lacks. */
+/** Continues with a cluster that something other than this run has started, and reports the prerequisites that it lacks. */
+import { corosync } from '../cluster/units.ts';
 import { behindTheGate } from '../config/behind-the-gate.ts';
 import { shellQuote } from '../lib/shell.ts';
 import { clauses, joinNames, listing, mostNamed } from '../lib/text.ts';
-import { isBoot, warn, type RunContext } from './context.ts';
+import { isBoot, warn, type RunContext, type StackState } from './context.ts';
 import { endsWell, seeMissing, type Ending } from './ending.ts';
 import type { OutsideStart } from './event.ts';
+import { ServiceStartSequence, namesLeftOut } from './start-in-order.ts';
+import type { Waits } from './wait.ts';
 import type { Watchlist } from './watchlist.ts';
 
 export const startedOutside = 'something else started the cluster';
 const findStarter = 'if nobody started it by hand, look for a start script: muster plan';
+
+/**
+ * The cluster or corosync alone is already running, so the run does not wait. It checks the prerequisites once for the
+ * report, starts in order what is down, and verifies every service.
+ */
+export async function completeOutsideStart(
+  context: RunContext,
+  waits: Waits,
+  stack: StackState,
+  when: OutsideStart,
+): Promise<Ending> {
+  const { config, dryRun } = context;
+  context.orders.accept([]);
+  context.emit({ type: 'stack-found', when });
+  if (stack === 'corosync-alone' && !context.recover) {
+    const message = `${corosync} was already running without pacemaker, so this node votes and its peers may fence it. muster started pacemaker at once, without waiting`;
+    const remedy =
+      'nothing to do if an earlier run of muster was killed; otherwise see what starts corosync at boot: muster plan';
+    warn(context, 'corosync-alone', message, remedy);
+  }
+
+  const skipReason = when === 'during-wait' ? startedOutside : 'not waited for, because the cluster is already running';
+  const checking = waits.watchlist.lookOnce(waits.awaitedBy(dryRun ? [] : config.services), skipReason);
+  if (dryRun) {
+    const outcome = namesLeftOut(context).length > 0 ? 'degraded' : 'ready';
+    const reason = 'dry run: the cluster is already running; muster up would start what is down';
+    return degradedWithout(context, { outcome, reason, advice: '' }, when, await checking);
+  }
+
+  const [unmet, ending] = await Promise.all([checking, startAndVerify(context, waits)]);
+  warnOfUnmet(context, waits.watchlist, when, unmet);
+  return degradedWithout(context, ending, when, unmet);
+}
+
+async function startAndVerify(context: RunContext, waits: Waits): Promise<Ending> {
+  using services = new ServiceStartSequence(context, waits);
+  const failure = await services.start();
+  return failure ?? (await services.verify());
+}
 
 /** Says when a cluster was started that the run finds running as it begins. */
 export function whenStarted(context: RunContext): OutsideStart {
@@ -36,12 +78,7 @@ function bypassedOf({ config }: RunContext, when: OutsideStart, unmet: readonly 
   return required.map(({ name }) => name).filter(name => unmet.includes(name));
 }
 
-export function warnOfUnmet(
-  context: RunContext,
-  watchlist: Watchlist,
-  when: OutsideStart,
-  unmet: readonly string[],
-): void {
+function warnOfUnmet(context: RunContext, watchlist: Watchlist, when: OutsideStart, unmet: readonly string[]): void {
   const bypassed = bypassedOf(context, when, unmet);
   const fact = when === 'during-wait' ? startedOutside : 'the cluster was already running';
   for (const name of unmet) {
@@ -52,12 +89,7 @@ export function warnOfUnmet(
 }
 
 /** Changes a good outcome to `degraded` if the cluster runs although some prerequisites are not met. */
-export function degradedWithout(
-  context: RunContext,
-  ending: Ending,
-  when: OutsideStart,
-  unmet: readonly string[],
-): Ending {
+function degradedWithout(context: RunContext, ending: Ending, when: OutsideStart, unmet: readonly string[]): Ending {
   const kinds = new Map(context.config.prerequisites.map(({ name, spec }) => [name, spec.kind]));
   // Ignore a failed check of corosync.conf, because a running corosync has already read a valid configuration.
   const missing = unmet.filter(name => kinds.get(name) !== 'corosync-config');

@@ -18,9 +18,10 @@ import {
   type UnitFacts,
   type UnitState,
 } from '../systemd/systemd.ts';
-import { isBoot, isRestarted, Stopped, type RunContext } from './context.ts';
+import { isBoot, isRestarted, type RunContext } from './context.ts';
 import { hasStopped, judgeJobEnd, judgeRefusal, stopInTheWay } from './job.ts';
 import { clusterServiceNeededBy, requestWithoutCluster } from './start-without-cluster.ts';
+import { Stopped } from './stop-signal.ts';
 
 /** The prerequisite for which muster starts a unit or repeats an action. */
 export interface Prompted {

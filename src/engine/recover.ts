@@ -9,11 +9,11 @@ import type { Config, Service } from '../config/config.ts';
 import type { Observation } from '../kinds/condition.ts';
 import { logError } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
-import type { Ports } from '../ports.ts';
-import { isStalled } from '../services/pacemaker-remote.ts';
-import { objectionsToStop, type Objection } from '../services/stop-objections.ts';
-import { isUp } from '../systemd/systemd.ts';
 import type { Finding } from '../messages/findings.ts';
+import type { Ports } from '../ports.ts';
+import { objectionsToStop, type Objection } from '../services/stop-objections.ts';
+import { isStalled } from '../services/unit-processes.ts';
+import { isUp } from '../systemd/systemd.ts';
 import { probesOf, readinessFor, unmetOf } from './probes.ts';
 
 /**

@@ -4,55 +4,95 @@ import type { Service } from '../config/config.ts';
 import { scope } from '../lib/async.ts';
 import { shellQuote } from '../lib/shell.ts';
 import { clauses, listing } from '../lib/text.ts';
-import { isUp } from '../systemd/systemd.ts';
 import { inspectUnitRemedy } from '../systemd/failures.ts';
+import { isUp } from '../systemd/systemd.ts';
 import { leavesDaemonsOut, unitsOf, type RunContext } from './context.ts';
 import { seeMissing, stopFirst, type Ending, type FailedService } from './ending.ts';
 import { JointStart } from './joint-start.ts';
 import { unmetOf } from './probes.ts';
 import { Start, type StartResult } from './start-service.ts';
+import { unusableEnding } from './unusable-service.ts';
 import { Verification, type VerificationResult } from './verify.ts';
-import { unusableEnding, type Waits } from './wait.ts';
+import type { Waits } from './wait.ts';
 
 /**
  * Starts each service as soon as the one before is active, and verifies all of them at the same time. The verification
  * of a service begins when the next one has been requested or waits, so that it does not delay the start.
  */
-export async function startInOrder(context: RunContext, waits: Waits): Promise<Ending> {
-  const { config } = context;
-  const downBelow = await downBelowPacemaker(context);
-  const joint = JointStart.isPossible(context) ? new JointStart(context, waits.queue) : undefined;
-  if (downBelow) {
-    await waits.queue.letThrough(managerOf(config));
-    return downBelow;
+export class ServiceStartSequence implements Disposable {
+  /** Aborts when the verification has ended, or the sequence is disposed. */
+  readonly finished: AbortSignal;
+  readonly #scope: Disposable;
+  readonly #context: RunContext;
+  readonly #waits: Waits;
+  readonly #verification: Verification;
+  readonly #results: StartResults;
+  #joint: JointStart | undefined;
+  /** The reason why a required service did not start. */
+  #startFailure: Ending | undefined;
+
+  constructor(context: RunContext, waits: Waits) {
+    const lifetime = scope(context.finished);
+    this.finished = lifetime.signal;
+    this.#scope = lifetime;
+    this.#context = context;
+    this.#waits = waits;
+    this.#verification = new Verification(context, lifetime.signal);
+    this.#results = new StartResults(context, waits);
   }
 
-  using verifying = scope(context.finished);
-  const verification = new Verification(context, verifying.signal);
-  const results = new StartResults(context, waits);
-  const verifyPrevious = (nextStart?: Promise<unknown>) =>
-    results.unverified.splice(0).forEach(start => verification.begin(start.service, nextStart, start));
-  let failure: Ending | undefined;
-  try {
-    for (const service of joint?.order ?? config.services) {
-      const notLoaded = unusableEnding(service.unit, context.unitStates.get(service.unit));
-      if (waits.waitsFor(service)) verifyPrevious();
-      failure = notLoaded ? undefined : await waits.beforeStart(service, verification);
-      if (failure) break;
-
-      const start = new Start(context, service, waits, joint);
-      const starting = start.run();
-      verifyPrevious(starting);
-      failure = results.add(start, await starting, notLoaded);
-      if (failure) break;
+  /** Starts the services. Returns a failure only if it leaves nothing to verify; `verify` reports any other. */
+  async start(): Promise<Ending | undefined> {
+    const context = this.#context;
+    const waits = this.#waits;
+    const downBelow = await downBelowPacemaker(context);
+    if (downBelow) {
+      await waits.queue.letThrough(managerOf(context.config));
+      return downBelow;
     }
 
+    if (JointStart.isPossible(context)) this.#joint = new JointStart(context, waits.queue);
+    const failure = await this.#startUntilFailure(this.#joint?.order ?? context.config.services);
     if (failure && leavesCorosyncAlone(context)) return failure;
-    verifyPrevious();
-    failure = await startTheRest(context, waits, failure);
-    return results.ending(failure, await verification.finish(config.stack.settle));
-  } finally {
-    joint?.leave();
+
+    this.#verifyPrevious();
+    this.#startFailure = await startTheRest(context, waits, failure);
+    return undefined;
+  }
+
+  /** Waits until each started service is ready or has failed. That ends the sequence. */
+  async verify(): Promise<Ending> {
+    const verified = await this.#verification.finish(this.#context.config.stack.settle);
+    const ending = this.#results.ending(this.#startFailure, verified);
+    this[Symbol.dispose]();
+    return ending;
+  }
+
+  [Symbol.dispose](): void {
+    this.#joint?.leave();
+    this.#scope[Symbol.dispose]();
+  }
+
+  async #startUntilFailure(services: readonly Service[]): Promise<Ending | undefined> {
+    const context = this.#context;
+    const waits = this.#waits;
+    for (const service of services) {
+      const notLoaded = unusableEnding(service.unit, context.unitStates.get(service.unit));
+      if (waits.waitsFor(service)) this.#verifyPrevious();
+      const blocked = notLoaded ? undefined : await waits.beforeStart(service, this.#verification);
+      if (blocked) return blocked;
+
+      const start = new Start(context, service, waits, this.#joint);
+      const starting = start.run();
+      this.#verifyPrevious(starting);
+      const failure = this.#results.add(start, await starting, notLoaded);
+      if (failure) return failure;
+    }
+    return undefined;
+  }
+
+  #verifyPrevious(nextStart?: Promise<unknown>): void {
+    for (const start of this.#results.unverified.splice(0)) this.#verification.begin(start.service, nextStart, start);
   }
 }
 

@@ -6,7 +6,7 @@ import type { Backoff, Service } from '../config/config.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { clauses, listing } from '../lib/text.ts';
 import { isUp, SystemdError, type Job, type JobEnd, type Refusal } from '../systemd/systemd.ts';
-import { isRestarted, Stopped, unitsOf, type RunContext } from './context.ts';
+import { isRestarted, unitsOf, type RunContext } from './context.ts';
 import { failedBy, type Ending, type FailedService } from './ending.ts';
 import {
   awaitJob,
@@ -17,12 +17,13 @@ import {
   judgeRefusal,
   requestStart,
   stopInTheWay,
-  throwAtShutdown,
   type StartFailure,
 } from './job.ts';
 import type { JointStart } from './joint-start.ts';
 import { whySbdCannotStart } from './sbd-failure.ts';
 import { hasFallen, withOwnWords } from './service-failure.ts';
+import { throwAtShutdown } from './shutdown.ts';
+import { Stopped } from './stop-signal.ts';
 import type { Waits } from './wait.ts';
 
 /**

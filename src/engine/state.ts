@@ -8,47 +8,7 @@ import { corosync } from '../cluster/units.ts';
 import { withHint, type Observation, type ObservationStatus } from '../kinds/condition.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import type { ClusterView, EventOf, SavedFinding, AnnouncedPrerequisite, RunEvent } from './event.ts';
-
-/**
- * An immutable, ordered map from the names of prerequisites or services to their states. Replacing one of n rows copies
- * only about 2 * sqrt(n) references.
- */
-interface Table<Row> {
-  readonly size: number;
-  get(name: string): Row | undefined;
-  /**
-   * Returns a copy of this map in which the named prerequisite or service has a new state. Throws a RangeError for an
-   * unknown name.
-   */
-  with(name: string, row: Row): Table<Row>;
-  rows(): Row[];
-}
-
-/**
- * Builds an immutable, ordered map from pairs of name and row. If two rows have the same name, the later one counts.
- */
-export function table<Row>(rows: Iterable<readonly [name: string, row: Row]>): Table<Row> {
-  const unique = new Map(rows);
-  const width = Math.ceil(Math.sqrt(unique.size));
-  const places = new Map([...unique.keys()].map((name, i) => [name, { chunk: Math.floor(i / width), at: i % width }]));
-
-  const tableOf = (chunks: readonly (readonly Row[])[]): Table<Row> => ({
-    size: places.size,
-    get(name) {
-      const place = places.get(name);
-      return place && chunks[place.chunk]?.[place.at];
-    },
-    with(name, row) {
-      const place = places.get(name);
-      if (!place) throw new RangeError(`no row named ${name}`);
-      return tableOf(chunks.with(place.chunk, (chunks[place.chunk] ?? []).with(place.at, row)));
-    },
-    rows: () => chunks.flat(),
-  });
-
-  const all = [...unique.values()];
-  return tableOf(Array.from({ length: width }, (_, i) => all.slice(i * width, (i + 1) * width)));
-}
+import { table, type Table } from './table.ts';
 
 export interface RunState {
   /** The first event of the run. It is unset until the run has started. */

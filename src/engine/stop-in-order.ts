@@ -2,14 +2,14 @@
  * Stops services in reverse order of their start. `muster down` uses this, and so does `muster up` to undo a failed
  * start.
  */
-import { ownStopNote, stoppingAttemptNote } from '../gate/units.ts';
 import { corosync, managerOf, pacemaker, pacemakerRemote } from '../cluster/units.ts';
+import { ownStopNote, stoppingAttemptNote } from '../gate/units.ts';
 import { scope, timedOut, within } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import type { Ports } from '../ports.ts';
-import { processesOf } from '../services/pacemaker-remote.ts';
 import { lookAtResources } from '../services/stop-objections.ts';
+import { processesOf } from '../services/unit-processes.ts';
 import { jobInTheWay } from '../systemd/failures.ts';
 import { isInactive, isUp, restartIsDue, type JobEnd, type JobRequest, type UnitState } from '../systemd/systemd.ts';
 import { isBoot, unitsOf, type RunContext } from './context.ts';

@@ -4,33 +4,34 @@
  *
  * The gate is the last point before muster requests the cluster. gate.ts finds out whether systemd's jobs keep it shut.
  */
-import { behindTheCluster, corosync } from '../cluster/units.ts';
+import { corosync } from '../cluster/units.ts';
 import { behindTheGate, servicesBehindTheCluster } from '../config/behind-the-gate.ts';
 import type { Config, Prerequisite, Service } from '../config/config.ts';
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { shellLine } from '../lib/shell.ts';
 import { mostNamed } from '../lib/text.ts';
-import { isUp, type UnitState } from '../systemd/systemd.ts';
-import { whyNotLoaded } from '../systemd/failures.ts';
+import { isUp } from '../systemd/systemd.ts';
 import type { BootQueue } from './boot-queue.ts';
 import { CarrierWait } from './carrier-wait.ts';
 import { isBoot, leavesDaemonsOut, stackOf, type RunContext, type StackState } from './context.ts';
+import { isOpen, isUnmet, type WaitDecision, type WaitStatuses, type Unmet } from './decide-wait.ts';
 import { doomOf } from './doomed-start.ts';
 import { failedBy, type Blocker, type Ending } from './ending.ts';
+import type { OutsideStart } from './event.ts';
 import { PeerFollower } from './follow-peers.ts';
 import { blockedEnding, type Gate } from './gate.ts';
-import { isOpen, isUnmet, type WaitDecision, type WaitStatuses, type Unmet } from './decide-wait.ts';
 import { changedFixedKeys, mayRenew, reload, withRelaxedTimeouts } from './run-config.ts';
 import type { StopOrders } from './stop-orders.ts';
+import { unusableService } from './unusable-service.ts';
 import type { Verification } from './verify.ts';
 import { Watchlist } from './watchlist.ts';
 
 /** The result of the wait for everything that must come before corosync starts. */
-type WaitResult =
+export type WaitResult =
   /** All prerequisites are met, and no job is queued ahead of the cluster. */
-  | { readonly is: 'open' }
-  /** Somebody else has started corosync or pacemaker during the wait. */
-  | { readonly is: 'started-elsewhere'; readonly stack: Exclude<StackState, 'down'> }
+  | { readonly is: 'met' }
+  /** Somebody else has started corosync or pacemaker. */
+  | { readonly is: 'started-elsewhere'; readonly stack: Exclude<StackState, 'down'>; readonly when: OutsideStart }
   /** The run ends without a start. */
   | { readonly is: 'ended'; readonly ending: Ending };
 
@@ -177,7 +178,7 @@ export class Waits {
       if (ports.clock.now() < startAt) wokenAt = await this.#sleep(startAt);
       else if (!(await this.watchlist.refresh(wokenAt, awaited)) && context.orders.queue.length === 0) {
         this.#passGate(gate, all, statuses, deadlineAt);
-        return { is: 'open' };
+        return { is: 'met' };
       }
     }
   }
@@ -201,7 +202,7 @@ export class Waits {
   #resultFromUnits(): WaitResult | undefined {
     const { config, unitStates } = this.#context;
     const stack = this.queue.bootWait.isRequested ? 'starting' : stackOf(this.#context);
-    if (stack !== 'down') return { is: 'started-elsewhere', stack };
+    if (stack !== 'down') return { is: 'started-elsewhere', stack, when: 'during-wait' };
 
     const unusable = leavesDaemonsOut(this.#context) ? undefined : unusableService(config, unitStates);
     const hopeless = unusable ?? this.stopOrders.held;
@@ -427,29 +428,6 @@ function gatePrerequisites(config: Config, isFirst: boolean): GatePrerequisites 
 }
 
 export const withinDeadline = (deadline: Milliseconds): string => `within the deadline of ${formatDuration(deadline)}`;
-
-/**
- * Returns the ending (exit status 4) for a required service that systemd would refuse to start, now or later. A service
- * after pacemaker does not count, because the cluster can do without it.
- */
-export function unusableService(
-  { services }: Config,
-  states: Pick<RunContext['unitStates'], 'get'>,
-): Ending | undefined {
-  const later = behindTheCluster(services);
-  for (const { unit, required } of services.filter(service => !later.includes(service))) {
-    const ending = required && unusableEnding(unit, states.get(unit));
-    if (ending) return ending;
-  }
-  return undefined;
-}
-
-/** Says what is wrong with a unit that systemd has not loaded, and how to repair it. */
-export function unusableEnding(unit: string, state: UnitState | undefined): Ending | undefined {
-  const failure = state && whyNotLoaded(unit, state);
-  if (!failure) return undefined;
-  return { ...failedBy(unit, `${unit} ${failure.fact}`), outcome: 'broken', advice: failure.remedy };
-}
 
 /**
  * Picks a random delay of up to `stack.stagger`. It begins once the prerequisites are met, because nodes that waited

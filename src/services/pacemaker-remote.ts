@@ -4,6 +4,7 @@ import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import type { Files, Ports } from '../ports.ts';
 import { daemonSettings, noSettings } from '../systemd/environment-file.ts';
 import { notReady, type Readiness } from './readiness.ts';
+import { processesOf, readable } from './unit-processes.ts';
 
 interface RemotePorts {
   readonly files: Files;
@@ -84,12 +85,6 @@ async function readSockets(files: Files): Promise<Sockets> {
   return { settings, port, sockets: tables.length > 0 ? socketsOn(port, tables.join('\n')) : undefined };
 }
 
-/** Returns the texts of those files that can be read. */
-async function readable(paths: readonly string[], files: Files, limit?: number): Promise<string[]> {
-  const texts = await Promise.all(paths.map(path => files.read(path, limit).catch(logError)));
-  return texts.filter(text => text !== undefined);
-}
-
 /**
  * Returns the sockets with this local port from the text of /proc/net/tcp. A row there is `0: 00000000:0C31
  * 00000000:0000 0A … INODE`, with port and state in hex.
@@ -117,14 +112,6 @@ async function missingKey(settings: ReadonlyMap<string, string>, files: Files): 
 }
 
 /**
- * Returns the processes in the control group of a unit. The list is empty if there are none, or if they cannot be read.
- */
-export async function processesOf(unit: string, files: Files): Promise<string[]> {
-  const paths = ['/sys/fs/cgroup', '/sys/fs/cgroup/systemd'].map(root => `${root}/system.slice/${unit}/cgroup.procs`);
-  return [...new Set((await readable(paths, files)).flatMap(text => text.match(/^\d+$/gm) ?? []))];
-}
-
-/**
  * Returns the inodes of the sockets of pacemaker_remote, which only root can read. A daemon that has just exited has
  * none.
  */
@@ -146,12 +133,4 @@ async function ownSockets({ files, systemd }: RemotePorts): Promise<ReadonlySet<
   const paths = (await Promise.all(pids.map(pathsOf))).flat();
   const entries = await Promise.all(paths.map(path => files.entry(path)));
   return new Set(entries.flatMap(entry => /^socket:\[(\d+)\]$/.exec(entry?.target ?? '')?.[1] ?? []));
-}
-
-/** True if a process of the unit is stopped by a signal (SIGSTOP), for example by a debugger or `kill -STOP`. */
-export async function isStalled(unit: string, files: Files): Promise<boolean> {
-  const paths = (await processesOf(unit, files)).map(pid => `/proc/${pid}/stat`);
-  // In /proc/PID/stat, the state follows the last `)`, because the process name before it may contain anything, even a
-  // parenthesis.
-  return (await readable(paths, files)).some(stat => /^\s[Tt]\b/.test(stat.slice(stat.lastIndexOf(')') + 1)));
 }

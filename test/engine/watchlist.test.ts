@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from 'vitest';
-import { Wakeup } from '../../src/engine/context.ts';
 import type { RunEventBody } from '../../src/engine/event.ts';
 import type { Probes } from '../../src/engine/probes.ts';
+import { Wakeup } from '../../src/engine/wakeup.ts';
 import { Watchlist } from '../../src/engine/watchlist.ts';
 import type { Condition, Observation } from '../../src/kinds/condition.ts';
 import { createVirtualClock } from '../harnesses/simulation/clock.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Stop, Stopped } from '../../../src/engine/context.ts';
+import { Stop, Stopped } from '../../../src/engine/stop-signal.ts';
 
 function stopWithRecord() {
   const told: string[] = [];

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
-import { createUnitStates, Wakeup } from '../../../src/engine/context.ts';
-import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
+import { createUnitStates } from '../../../src/engine/unit-states.ts';
+import { Wakeup } from '../../../src/engine/wakeup.ts';
 import type { UnitState } from '../../../src/systemd/systemd.ts';
+import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { plainUnit } from '../../support/unit-details.ts';
 
 test('a unit is followed only once systemd has told its state', async () => {

@@ -1,7 +1,4 @@
-import { describe, expect, test } from 'vitest';
-import { createEmitter } from '../../../src/engine/context.ts';
-import type { RunEvent } from '../../../src/engine/event.ts';
-import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
+import { describe } from 'vitest';
 import { event, polled, unit } from '../support/needs.ts';
 import { schedules } from '../support/schedule.ts';
 import { bringsUp, onlyPcsd } from '../support/stories.ts';
@@ -78,40 +75,6 @@ describe('pcsd is started however the run ends', () => {
       daemons: { pcsd: { starts: [{ takes: 100, ends: { exitStatus: 1 } }] } },
       comes: [...starts, '10.3s failed 1'],
       says: /^pacemaker\.service does not work/,
-    },
-  ]);
-});
-
-describe('a dry run requests nothing', () => {
-  schedules([
-    {
-      title: 'all is well',
-      dryRun: true,
-      needs: { a: event('met 3s') },
-      comes: ['3s ready 0'],
-      says: /^dry run/,
-      tells: [
-        'gate-passed 3s',
-        'service-skipped corosync 3s',
-        'service-skipped pacemaker 3s',
-        'service-skipped pcsd 3s',
-      ],
-    },
-    {
-      title: 'something optional is missing',
-      dryRun: true,
-      needs: { a: event('lost', { required: false, timeout: '3s' }) },
-      comes: ['3s degraded 0'],
-    },
-    { title: 'late', dryRun: true, needs: waiting, comes: ['5s late 124'] },
-    { title: 'broken', dryRun: true, needs: { a: unit('masked') }, comes: ['0s broken 4'] },
-    { title: 'held', dryRun: true, cmdline: 'nocluster', comes: ['0s held 3'] },
-    {
-      title: 'interrupted',
-      dryRun: true,
-      needs: waiting,
-      happens: { '1s': world => world.signal('SIGINT') },
-      comes: ['1s interrupted 130'],
     },
   ]);
 });
@@ -208,31 +171,4 @@ describe('many prerequisites', () => {
   const many = (count: number) =>
     Object.fromEntries(Array.from({ length: count }, (_, index) => [`n${index}`, needOf(index)]));
   schedules([{ title: 'three hundred of all kinds', needs: many(300), comes: bringsUp('3s') }]);
-});
-
-describe('sinks', () => {
-  test('one that throws is left out from then on, and the others hear all', () => {
-    const clock = createVirtualClock();
-    const heard: RunEvent[] = [];
-    let calls = 0;
-    const broken = () => {
-      calls += 1;
-      throw new Error('disk full');
-    };
-    const emit = createEmitter(clock, [broken, told => heard.push(told)]);
-    emit({ type: 'gate-passed' });
-    emit({ type: 'prerequisite-met', name: 'a' });
-    expect(heard.map(({ type }) => type)).toEqual(['gate-passed', 'prerequisite-met']);
-    expect(calls).toBe(1);
-  });
-
-  test('events carry the time since the run began, whatever the clock said then', async () => {
-    const clock = createVirtualClock();
-    await clock.advance(5000);
-    const heard: RunEvent[] = [];
-    const emit = createEmitter(clock, [told => heard.push(told)]);
-    await clock.advance(12.3456789);
-    emit({ type: 'gate-passed' });
-    expect(heard).toEqual([{ at: 12.346, type: 'gate-passed' }]);
-  });
 });

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { BootQueue } from '../../../src/engine/boot-queue.ts';
-import { Wakeup } from '../../../src/engine/context.ts';
 import { watchJobsAhead } from '../../../src/engine/gate.ts';
-import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
+import { Wakeup } from '../../../src/engine/wakeup.ts';
 import type { JobEnd } from '../../../src/systemd/systemd.ts';
+import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { plainUnit } from '../../support/unit-details.ts';
 import { contextOf, silentStates } from '../support/context.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { noticeShutdown } from '../../../src/engine/job.ts';
+import { noticeShutdown } from '../../../src/engine/shutdown.ts';
 import { impossibleUnit } from '../../../src/systemd/properties.ts';
 import { contextOf } from '../support/context.ts';
 

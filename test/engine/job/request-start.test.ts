@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { Stop, Stopped } from '../../../src/engine/context.ts';
 import { requestStart } from '../../../src/engine/job.ts';
+import { Stop, Stopped } from '../../../src/engine/stop-signal.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { createVirtualSystemd } from '../../harnesses/simulation/systemd.ts';
 import { contextOf } from '../support/context.ts';

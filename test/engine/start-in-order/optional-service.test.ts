@@ -1,6 +1,4 @@
-import { describe, expect, it } from 'vitest';
-import { toRestart } from '../../../src/engine/recover.ts';
-import { config } from '../../checks/support/node.ts';
+import { describe } from 'vitest';
 import { event } from '../support/needs.ts';
 import { schedules } from '../support/schedule.ts';
 import { onlyPcsd } from '../support/stories.ts';
@@ -81,13 +79,6 @@ describe('a service that is not required', () => {
       advises: /^corosync and pacemaker work; /,
     },
   ]);
-
-  it('is restarted by itself, and along with what is below it', () => {
-    const file = config('services: [corosync, corosync-qdevice, pacemaker, pcsd]');
-    const trouble = (unit: string) => ({ unit, reason: '', stalled: false });
-    expect(toRestart(file, [trouble(qdevice)])).toEqual([qdevice]);
-    expect(toRestart(file, [trouble('corosync.service')])).toEqual(['corosync.service', qdevice, 'pacemaker.service']);
-  });
 });
 
 describe('an sbd that sleeps before it is started', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { table } from '../../../src/engine/state.ts';
+import { table } from '../../../src/engine/table.ts';
 
 const numbers = (size: number) => table(Array.from({ length: size }, (_, i) => [`row${i}`, i] as const));
 

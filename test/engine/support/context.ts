@@ -1,7 +1,11 @@
 /** Builds a whole `RunContext` on a virtual node, for tests of a single part of the engine. */
 import { diagnose } from '../../../src/diagnose/diagnosis.ts';
-import { createUnitStates, Orders, Progress, Stop, Wakeup, type RunContext } from '../../../src/engine/context.ts';
+import { Orders } from '../../../src/engine/admin-requests.ts';
+import { Progress, type RunContext } from '../../../src/engine/context.ts';
 import { probesOf } from '../../../src/engine/probes.ts';
+import { Stop } from '../../../src/engine/stop-signal.ts';
+import { createUnitStates } from '../../../src/engine/unit-states.ts';
+import { Wakeup } from '../../../src/engine/wakeup.ts';
 import type { Ports } from '../../../src/ports.ts';
 import type { Systemd, UnitState } from '../../../src/systemd/systemd.ts';
 import { configOf } from './schedule.ts';

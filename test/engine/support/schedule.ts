@@ -1,15 +1,17 @@
 /** Schedules: what happens to a node in virtual time, and what must come of it. */
 import { expect, test } from 'vitest';
+import { findObstacles } from '../../../src/checks/run.ts';
 import { behindTheGate, servicesBehindTheCluster } from '../../../src/config/behind-the-gate.ts';
 import type { Config, Service } from '../../../src/config/config.ts';
 import { defaults } from '../../../src/config/fields.ts';
 import { defaultService } from '../../../src/config/read-entries.ts';
 import { diagnose } from '../../../src/diagnose/diagnosis.ts';
-import { findObstacles } from '../../../src/checks/run.ts';
+import type { RunRequest } from '../../../src/engine/begin-run.ts';
+import type { RunResult } from '../../../src/engine/end-run.ts';
 import type { RunEvent, Trigger } from '../../../src/engine/event.ts';
-import type { Finding } from '../../../src/messages/findings.ts';
-import { run, type RunRequest, type RunResult } from '../../../src/engine/run.ts';
+import { run } from '../../../src/engine/run.ts';
 import { apply, initialState, type RunState } from '../../../src/engine/state.ts';
+import type { Finding } from '../../../src/messages/findings.ts';
 import type { Daemon } from '../../../src/rehearsal/virtual-node.ts';
 import type { Cluster } from '../../harnesses/simulation/cluster.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';

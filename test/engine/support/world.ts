@@ -1,6 +1,7 @@
 /** A virtual node with its daemons, and what a schedule does to it. */
-import type { Orders, Stop } from '../../../src/engine/context.ts';
+import type { Orders } from '../../../src/engine/admin-requests.ts';
 import type { StopCause } from '../../../src/engine/event.ts';
+import type { Stop } from '../../../src/engine/stop-signal.ts';
 import type { CommandResult, Ports } from '../../../src/ports.ts';
 import { clusterTargets, daemons, type Daemon } from '../../../src/rehearsal/virtual-node.ts';
 import { answerForCluster, healthy, type Cluster } from '../../harnesses/simulation/cluster.ts';

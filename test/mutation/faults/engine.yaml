@@ -56,21 +56,22 @@ src/engine/job.ts:
     means: a daemon is started after the order to stop
     code: stop.signal.throwIfAborted(); return ports.systemd.start
     becomes: return ports.systemd.start
-  shutdown-missed:
-    test: test/engine/run/shutdown.test.ts
-    means: a run by hand goes on starting services while the system goes down
-    code: if (activeState === 'inactive' && job) stop.request('shutdown');
-    becomes: ''
-  shutdown-not-asked-for:
-    test: test/engine/run/shutdown.test.ts
-    means: the SIGTERM of a shutdown reads as one of an administrator
-    code: if (goesDown && !finished.aborted) stop.request('shutdown');
-    becomes: ''
   queued-job-fails-the-run:
     test: test/engine/start-service/starting.test.ts
     means: a node whose sbd sleeps longer than the deadline never tries again
     code: hopeless(detail, 'late')
     becomes: hopeless(detail, 'failed')
+
+src/engine/shutdown.ts:
+  test: test/engine/run/shutdown.test.ts
+  shutdown-missed:
+    means: a run by hand goes on starting services while the system goes down
+    code: if (activeState === 'inactive' && job) stop.request('shutdown');
+    becomes: ''
+  shutdown-not-asked-for:
+    means: the SIGTERM of a shutdown reads as one of an administrator
+    code: if (goesDown && !finished.aborted) stop.request('shutdown');
+    becomes: ''
 
 src/engine/wait.ts:
   test: test/engine/wait/waiting.test.ts
@@ -95,7 +96,7 @@ src/engine/wait.ts:
   stack-found-up-ignored:
     test: test/engine/bring-up/found-up.test.ts
     means: muster waits on, and then starts, what an administrator has started meanwhile
-    code: "if (stack !== 'down') return { is: 'started-elsewhere', stack };"
+    code: "if (stack !== 'down') return { is: 'started-elsewhere', stack, when: 'during-wait' };"
     becomes: ''
   masked-meanwhile-ignored:
     test: test/engine/stop-orders.test.ts
@@ -140,40 +141,6 @@ src/engine/run-config.ts:
 
 src/engine/context.ts:
   test: test/engine/ending/ending.test.ts
-  throwing-sink-ends-run:
-    means: a full disk under the state file ends the run
-    code: live.delete(sink);
-    becomes: throw new Error('sink');
-  order-kept-for-later:
-    test: test/engine/wait/reload.test.ts
-    means: an order that came too late takes effect in another wait, of which nobody spoke
-    code: if (this.#accepted.includes(order.is)) {
-    becomes: if (true) {
-  order-wakes-nobody:
-    test: test/engine/wait/reload.test.ts
-    means: muster skip is obeyed when something else happens
-    code: this.#run.wakeup.poke();
-    becomes: ''
-  changes-not-told:
-    test: test/engine/verify/proved-again.test.ts
-    means: a fall is noticed at the next look instead of at once
-    code: for (const [listener, its] of listeners) if (its === unit) listener(state);
-    becomes: ''
-  known-before-state:
-    test: test/engine/context/unit-states.test.ts
-    means: a unit counts as known before its first state has come
-    code: known.set(unit, promise);
-    becomes: known.set(unit, promise); resolve({} as UnitState);
-  change-lost:
-    test: test/engine/context/waits.test.ts
-    means: what changes while the judge works is not seen until something else changes
-    code: if (!this.#changed) await
-    becomes: await
-  wakeup-timer-not-cleared:
-    test: test/engine/context/waits.test.ts
-    means: each wait leaves a timer behind
-    code: using sleeping = scope();
-    becomes: const sleeping = scope();
   corosync-alone-missed:
     test: test/engine/context/found-stack.test.ts
     means: a corosync that votes alone is let wait for prerequisites
@@ -184,19 +151,61 @@ src/engine/context.ts:
     means: the next run takes a corosync whose pacemaker waits for sbd for one that is alone
     code: if (isQueued ||
     becomes: if (false ||
+
+src/engine/begin-run.ts:
+  test: test/engine/begin-run.test.ts
+  throwing-sink-ends-run:
+    means: a full disk under the state file ends the run
+    code: live.delete(sink);
+    becomes: throw new Error('sink');
+
+src/engine/admin-requests.ts:
+  test: test/engine/wait/reload.test.ts
+  order-kept-for-later:
+    means: an order that came too late takes effect in another wait, of which nobody spoke
+    code: if (this.#accepted.includes(order.is)) {
+    becomes: if (true) {
+  order-wakes-nobody:
+    means: muster skip is obeyed when something else happens
+    code: this.#run.wakeup.poke();
+    becomes: ''
+
+src/engine/unit-states.ts:
+  test: test/engine/verify/proved-again.test.ts
+  changes-not-told:
+    means: a fall is noticed at the next look instead of at once
+    code: for (const [listener, its] of listeners) if (its === unit) listener(state);
+    becomes: ''
+  known-before-state:
+    test: test/engine/context/unit-states.test.ts
+    means: a unit counts as known before its first state has come
+    code: known.set(unit, promise);
+    becomes: known.set(unit, promise); resolve({} as UnitState);
+
+src/engine/wakeup.ts:
+  test: test/engine/context/waits.test.ts
+  change-lost:
+    means: what changes while the judge works is not seen until something else changes
+    code: if (!this.#changed) await
+    becomes: await
+  wakeup-timer-not-cleared:
+    means: each wait leaves a timer behind
+    code: using sleeping = scope();
+    becomes: const sleeping = scope();
+
+src/engine/stop-signal.ts:
+  test: test/engine/context/stop.test.ts
   second-cause-wins:
-    test: test/engine/context/stop.test.ts
     means: the exit status is that of an order that changed nothing
     code: this.#cause ??= cause;
     becomes: this.#cause = cause;
   shutdown-unknown:
-    test: test/engine/context/stop.test.ts
     means: a shutdown that follows another order to stop reads as that of an administrator
     code: if (cause === 'shutdown') this.#shutdown.abort(stopped);
     becomes: ''
 
 src/engine/ending.ts:
-  test: test/engine/context/waits.test.ts
+  test: test/engine/ending/exit-code.test.ts
   exit-statuses-swapped:
     means: systemd takes a node that is held back for one whose set-up is broken
     code: 'held: exitStatus.held, broken: exitStatus.broken,'
@@ -402,7 +411,7 @@ src/engine/verify.ts:
     code: this.#abandoned = abandoned;
     becomes: this.#abandoned = context.finished;
 
-src/engine/run.ts:
+src/engine/end-run.ts:
   test: test/engine/start-service/outlast-stops.test.ts
   pcsd-forgotten:
     means: a node whose cluster does not come up cannot be looked after either
@@ -413,32 +422,34 @@ src/engine/run.ts:
     means: a node without pacemaker goes on voting after a failed run
     code: await stopLoneCorosync(context).catch(expected);
     becomes: ''
-  run-not-over:
-    test: test/engine/run/shutdown.test.ts
-    means: watches of units outlive the run
-    code: finished.abort();
-    becomes: ''
   findings-not-awaited:
-    test: test/engine/ending/ending.test.ts
+    test: test/engine/inquiry.test.ts
     means: the report comes without its findings
-    code: Promise.all([inquiry.findings(),
+    code: Promise.all([diagnostics.findings(),
     becomes: Promise.all([[],
+
+src/engine/begin-run.ts:
+  test: test/engine/run/shutdown.test.ts
+  run-not-over:
+    means: watches of units outlive the run
+    code: "=> finished.abort()"
+    becomes: "=> undefined"
 
 src/engine/start-in-order.ts:
   test: test/engine/stop-in-order/lone-corosync.test.ts
   goes-on-after-failure:
     means: pacemaker is requested after corosync failed
-    code: await starting, notLoaded); if (failure) break;
+    code: await starting, notLoaded); if (failure) return failure;
     becomes: await starting, notLoaded);
   retry-without-gate:
     test: test/engine/start-service/starting.test.ts
     means: corosync is tried again while what it needs is gone
-    code: new Start(context, service, waits, joint)
-    becomes: new Start(context, service, undefined, joint)
+    code: new Start(context, service, waits, this.#joint)
+    becomes: new Start(context, service, undefined, this.#joint)
   last-service-not-verified:
     test: test/engine/verify/verifying.test.ts
     means: the run is ready though nobody has looked at pcsd
-    code: return failure; verifyPrevious();
+    code: return failure; this.#verifyPrevious();
     becomes: return failure;
   below-pacemaker-started:
     means: muster starts a corosync below a pacemaker that runs without it

@@ -46,8 +46,8 @@ src/services/pacemaker.ts:
     code: 'nodes.find(each => each.name === name)'
     becomes: nodes[0]
 
-src/services/known-services.ts:
-  test: test/services/known-services.test.ts
+src/services/pcsd.ts:
+  test: test/services/pcsd.test.ts
   error-is-an-answer:
     means: a pcsd that answers each request with an error counts as working
     code: if (answer.status >= 500)

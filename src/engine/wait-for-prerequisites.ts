@@ -1,0 +1,96 @@
+/** The first step of a run: waits until the cluster may start. */
+import { pacemaker } from '../cluster/units.ts';
+import { timedOut, untilAborted, within } from '../lib/async.ts';
+import type { Milliseconds } from '../lib/duration.ts';
+import { clauses, listing } from '../lib/text.ts';
+import { SystemdError } from '../systemd/systemd.ts';
+import { warnIfMetAfterBoot } from './boot-notes.ts';
+import { stackOf, warn, type RunContext } from './context.ts';
+import { heldAsDisabled } from './disabled-cluster.ts';
+import type { Ending } from './ending.ts';
+import { watchJobsAhead } from './gate.ts';
+import type { Inquiry } from './inquiry.ts';
+import { whenStarted } from './outside-start.ts';
+import { namesLeftOut } from './start-in-order.ts';
+import { heldByConflict } from './stop-orders.ts';
+import type { WaitResult, Waits } from './wait.ts';
+
+/** If all is there, the wait takes less time than this. A check of the set-up may explain a longer one. */
+const slowWaitMs: Milliseconds = 1000;
+
+/** Waits for the prerequisites and for the jobs ahead of the cluster, unless the cluster is already running. */
+export async function waitForPrerequisites(
+  context: RunContext,
+  waits: Waits,
+  diagnostics: Inquiry,
+): Promise<WaitResult> {
+  const { config, ports, stop } = context;
+  const { queue, stopOrders } = waits;
+  const stack = stackOf(context);
+  // The cluster is already up, so checking the node's set-up for problems now delays no start.
+  if (stack === 'running' && !context.recover) void diagnostics.findings();
+  if (stack === 'corosync-alone' && hasPacemakerEnded(context)) {
+    // Somebody may have stopped pacemaker while muster.service restarted.
+    await untilAborted(stopOrders.heed(), stop.signal);
+    if (stopOrders.held) return { is: 'ended', ending: stopOrders.held };
+  }
+  if (stack !== 'down') return { is: 'started-elsewhere', stack, when: whenStarted(context) };
+
+  waits.watchlist.startImplicitChecks();
+  const subscribing = Promise.all([watchJobsAhead(context, queue), stopOrders.heed()]);
+  const subscriptions = await within(subscribing, config.deadline, ports.clock, stop.signal);
+  if (subscriptions === timedOut) throw new SystemdError('systemd-late');
+
+  const [jobsAhead] = subscriptions;
+  const wait = await diagnostics.checkIfSlow(waits.atTheGate(jobsAhead), slowWaitMs);
+  return wait.is === 'met' ? await confirmStart(context, waits) : wait;
+}
+
+/** All prerequisites are met. A dry run, a disabled cluster or a conflicting unit still ends the run here. */
+async function confirmStart(context: RunContext, waits: Waits): Promise<WaitResult> {
+  const { queue } = waits;
+  warnOfUnproved(context, waits);
+  if (context.dryRun) return { is: 'ended', ending: dryRunEnding(context, waits) };
+  if (waits.missing.size === 0) warnIfMetAfterBoot(context, queue.keptBoot);
+
+  const [disabled, conflict] = await Promise.all([
+    heldAsDisabled(context, queue),
+    heldByConflict(context, queue.parkedDaemons),
+  ]);
+  const hold = disabled ?? conflict;
+  return hold ? { is: 'ended', ending: hold } : { is: 'met' };
+}
+
+function hasPacemakerEnded({ progress, lastOwnStop = 0 }: RunContext): boolean {
+  return (progress.facts.get(pacemaker)?.activeExitAt ?? 0) > lastOwnStop;
+}
+
+/**
+ * Warns of each prerequisite that counts as met although muster could not verify it. The warning says how to make it
+ * verifiable.
+ */
+function warnOfUnproved(context: RunContext, { watchlist }: Waits): void {
+  for (const { name } of context.config.prerequisites) {
+    const { status, reason, hint } = watchlist.observationOf(name);
+    if (status === 'met' && hint !== undefined) warn(context, 'unproved', `prerequisite ${name}: ${reason}`, hint);
+  }
+}
+
+function dryRunEnding(context: RunContext, waits: Waits): Ending {
+  const skips = context.progress.leftOut;
+  const isUnmet = (name: string) => !skips.has(name) && waits.watchlist.observationOf(name).status !== 'met';
+  const waiting = context.config.services.filter(service => waits.waitsFor(service));
+  const later = clauses(
+    ...waiting.map(one => listing(`${one.unit} would then wait for`, one.requires.filter(isUnmet))),
+  );
+
+  const without = namesLeftOut(context);
+  const first = without.filter(name => skips.get(name)?.by === undefined);
+  const onRequest = without.filter(name => !first.includes(name));
+
+  const what = `everything${without.length > 0 ? ' else' : ''} that ${later ? 'corosync needs' : 'is required'}`;
+  const met = `dry run: ${what} is met, so muster up would start the services ${first.length > 0 ? 'then' : 'now'}`;
+  const unchecked = listing('not checked, because muster up starts a unit for it first:', first);
+  const reason = clauses(met, later, listing('skipped:', onRequest), unchecked);
+  return { outcome: waits.missing.size + without.length > 0 ? 'degraded' : 'ready', reason, advice: '' };
+}

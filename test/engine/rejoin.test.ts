@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import { createRejoinGuard, guardFolder } from '../../src/engine/guard.ts';
+import { heldByGuard } from '../../src/engine/rejoin.ts';
+import { createVirtualHost } from '../harnesses/simulation/host.ts';
+import { plainUnit } from '../support/unit-details.ts';
+import { contextOf, silentStates } from './support/context.ts';
+import { configOf } from './support/schedule.ts';
+
+test.each([
+  ['holds a node that has crashed', 'running', 'held'],
+  ['lets a node join after an orderly stop', 'clean', undefined],
+])('afterUncleanShutdown: hold %s', async (_, marker, outcome) => {
+  const { files, clock } = createVirtualHost();
+  files.put(`${guardFolder}/${marker}`, { text: 'earlier-run' });
+  const config = configOf({});
+  const rejoin = { ...config.rejoin, afterUncleanShutdown: 'hold' } as const;
+  const guard = createRejoinGuard({ files, clock, rejoin, bootId: 'boot' });
+  const context = contextOf({ config: { ...config, rejoin }, guard, clock, unitStates: silentStates(plainUnit) });
+  const ending = await clock.run(heldByGuard(context));
+  expect(ending?.outcome).toBe(outcome);
+});

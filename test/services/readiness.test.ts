@@ -1,0 +1,6 @@
+import { expect, test } from 'vitest';
+import { notReady } from '../../src/services/readiness.ts';
+
+test('a daemon that is not ready counts as unmet, and keeps the code of its reason', () => {
+  expect(notReady('no DC', { reasonCode: 'no-dc' })).toEqual({ status: 'unmet', reason: 'no DC', reasonCode: 'no-dc' });
+});
