@@ -36,7 +36,7 @@ export interface Constraints {
   readonly rivals: ReadonlyMap<string, readonly string[]>;
   /**
    * The location constraints of each resource. Those with an `rsc-pattern` instead of a resource id are under the key
-   * `*` ({@link anyResource}).
+   * `*` (`anyResource`).
    */
   readonly locations: ReadonlyMap<string, readonly Location[]>;
   readonly tickets: ReadonlyMap<string, readonly TicketNeed[]>;

@@ -98,7 +98,7 @@ export interface Repair {
  * first stop a running pacemaker, which muster does not restart. `none`: nothing, because the node recovers by itself
  * if its services run.
  */
-export type Rerun = 'up' | 'restart' | 'none';
+type Rerun = 'up' | 'restart' | 'none';
 
 /**
  * Describes a node whose services have all started. muster uses it to look for remaining problems, such as missing

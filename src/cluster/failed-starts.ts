@@ -12,7 +12,7 @@ export interface FailedStart {
   readonly at: Milliseconds;
 }
 
-export const startLogCommand = [
+const startLogCommand = [
   ...['journalctl', '--boot', '--quiet', '--no-pager', '--output=short-monotonic'],
   ...[`_SYSTEMD_UNIT=${pacemaker}`, 'SYSLOG_IDENTIFIER=pacemaker-controld'],
 ];

@@ -95,7 +95,9 @@ async function automaticPortals(
 ): Promise<Omit<IscsiTarget, 'name'>> {
   const hosts: string[] = [];
   let hasOnboot = false;
-  for (const name of (await files.type(target)) === 'directory' ? ((await files.list(target)) ?? []) : []) {
+  const isFolder = (await files.type(target)) === 'directory';
+  const names = isFolder ? await files.list(target) : [];
+  for (const name of names ?? []) {
     const portal = `${target}/${name}`;
     const isRecord = (await files.type(portal)) === 'file';
     const paths = isRecord ? [portal] : ((await files.list(portal)) ?? []).map(iface => `${portal}/${iface}`);

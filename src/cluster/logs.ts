@@ -70,7 +70,7 @@ const ownFiles: Readonly<Record<string, OwnFile>> = {
 };
 
 /** Identifies one run of a systemd unit, from its start to its end, so that muster reads only that run's log. */
-export interface Invocation {
+interface Invocation {
   readonly unit: string;
   /** systemd's invocation id, or an empty string if it is unknown. */
   readonly id: string;

@@ -100,6 +100,6 @@ export const attributes = {
   outcome: 'muster-outcome',
   /** The time at which muster wrote these attributes, in ISO 8601. */
   time: 'muster-time',
-  /** The longest wait of the boot, in words. The attribute is absent if the first attempt started the cluster. */
+  /** The longest wait of the boot, in words. The attribute is absent if the first run started the cluster. */
   waited: 'muster-waited',
 } as const;

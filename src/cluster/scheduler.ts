@@ -2,7 +2,7 @@
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { crmMonCommand, readCrmMon, type CrmView, type Tools } from './crm-mon.ts';
 
-export interface Simulation {
+interface Simulation {
   /** The XML of the CIB. */
   readonly cib: string;
   /** The node that shuts down. Without one, the cluster only finishes what it is doing. */

@@ -26,7 +26,7 @@ export interface RunRequest extends RunSettings {
    * The run calls this once it has begun. The caller can then stop it on a signal, and pass it skip and reload
    * commands.
    */
-  readonly onBegin?: (stop: Stop, orders: Orders) => void;
+  readonly onBegin?: (stop: Stop, adminRequests: Orders) => void;
   /** Gets the probe by which the heartbeat sees whether the gate's loop still moves. */
   readonly watchGate?: (probe: GateProbe) => void;
   /** The prerequisites that `--without` skips, and the user who ran the command. */
@@ -49,7 +49,7 @@ export function beginRun({ sinks, onBegin, without, ...request }: RunRequest): A
 
   announceRun(context);
   if (without) skipPrerequisites(context, without.names, without.by);
-  onBegin?.(context.stop, context.orders);
+  onBegin?.(context.stop, context.adminRequests);
   stopAtShutdown(context);
 
   const diagnostics = new Inquiry(context);
@@ -75,7 +75,7 @@ function createContext(
     stop: new Stop(cause => emit({ type: 'stop-requested', cause, deferred: false })),
     wakeup,
     unitStates: createUnitStates(ports.systemd, wakeup, finished),
-    orders: new Orders({ wakeup, emit, finished }),
+    adminRequests: new Orders({ wakeup, emit, finished }),
     progress: new Progress(),
     beganAt: ports.clock.wallTime(),
     finished,

@@ -83,11 +83,11 @@ async function retryWhileStackFails({ context, diagnostics, queue }: ActiveRun, 
 }
 
 async function runAttempt(context: RunContext, queue: BootQueue, steps: AttemptSteps): Promise<Ending> {
-  using stopOrders = new StopOrders(context, queue.bootWait);
-  const waits = new Waits(context, queue, stopOrders);
+  using stopRequests = new StopOrders(context, queue.bootWait);
+  const waits = new Waits(context, queue, stopRequests);
   try {
     const ending = await steps(waits);
-    return await stopOrders.explain(ending);
+    return await stopRequests.explain(ending);
   } finally {
     waits.watchlist.abandon();
   }

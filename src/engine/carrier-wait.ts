@@ -48,13 +48,13 @@ export class CarrierWait {
     try {
       this.#endsAt = await recordEnd(this.#context.ports);
     } catch (error) {
-      // Without the record each attempt would wait anew, so none does.
+      // Without the record each invocation would wait anew, so none does.
       logError(error);
       this.#endsAt = 0;
     }
   }
 
-  /** The check of corosync.conf follows the interfaces anyway, so a sound boot pays nothing for this answer. */
+  /** The check of corosync.conf follows the interfaces anyway, so this answer costs no further query. */
   #missingCarrier(): string | undefined {
     const { config, progress, dryRun } = this.#context;
     const check = config.prerequisites.find(({ spec }) => spec.kind === 'corosync-config');

@@ -53,7 +53,7 @@ export interface RunSettings {
  * Finds out at the end of a run why the cluster does not work. Its answers change only the messages, never the run's
  * outcome.
  */
-export interface Examiner {
+interface Examiner {
   /** Finds out why corosync or pacemaker did not come up. Rejects only on abort. */
   diagnose(ports: Ports, question: Question, signal: AbortSignal): Promise<Diagnosed>;
   /** Finds problems that keep the cluster from working although its services are running. Never rejects. */
@@ -75,7 +75,7 @@ export interface RunContext extends RunSettings {
   readonly stop: Stop;
   readonly unitStates: UnitStates;
   readonly wakeup: Wakeup;
-  readonly orders: Orders;
+  readonly adminRequests: Orders;
   readonly progress: Progress;
   /** The deadline as the file has it. `config` has a longer one after a restart of muster.service. */
   readonly firstDeadline: Milliseconds;
@@ -178,7 +178,8 @@ export function stackOf(context: RunContext): StackState {
   // systemd's D-Bus signals omit the type of a job, so pacemaker's job may be a stop. A job of unknown type counts as a
   // start only once the unit is activating.
   const isQueued = manager?.job?.type === 'start' && !isGateShut(context);
-  if (isQueued || (manager?.job && manager.activeState === 'activating')) return 'starting';
+  const isActivating = manager?.job && manager.activeState === 'activating';
+  if (isQueued || isActivating) return 'starting';
   return isUp(stateOf(corosync)) ? 'corosync-alone' : 'down';
 }
 

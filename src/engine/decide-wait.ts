@@ -16,7 +16,7 @@ export interface PrerequisiteSnapshot {
   readonly watchedAt: Milliseconds | undefined;
   readonly status: ObservationStatus;
   /** True if a check has ended, even if its result is `unknown`. */
-  readonly looked: boolean;
+  readonly wasChecked: boolean;
   /** The time since which the prerequisite has been met without a break. */
   readonly metSince: Milliseconds | undefined;
   /**
@@ -27,7 +27,7 @@ export interface PrerequisiteSnapshot {
   /** False if nothing waits for the prerequisite at this moment. */
   readonly awaited?: boolean;
   /** True if the run has skipped the prerequisite. */
-  readonly leftOut?: boolean;
+  readonly isSkipped?: boolean;
   /**
    * True if muster gives up this optional prerequisite, because the peers might fence this node if it waited longer.
    */
@@ -89,7 +89,7 @@ export function decideWait(
   const anyOpen = counted.some(one => isOpen(statusOf(one)) && !stuck.has(one.name));
 
   const broken = lost.filter(one => statusOf(one) === 'broken');
-  const unchecked = broken.length > 0 ? required.filter(({ leftOut, looked }) => !leftOut && !looked) : [];
+  const unchecked = broken.length > 0 ? required.filter(({ isSkipped, wasChecked }) => !isSkipped && !wasChecked) : [];
   const firstChecksUntil = Math.max(...unchecked.map(({ watchedAt = -Infinity }) => watchedAt + firstChecksWithin));
   if (lost.length > 0 && (!anyOpen || (onUnmet === 'first' && firstChecksUntil <= now))) {
     const culprits = culpritsOf(lost, broken).map(({ name }) => name);
@@ -121,7 +121,7 @@ function culpritsOf(
  * in their `after` lists. It ignores the `after` list of a prerequisite whose checks have already begun.
  */
 function countedNames(all: readonly PrerequisiteSnapshot[]): ReadonlySet<string> {
-  const unwatched = all.filter(({ watchedAt, leftOut }) => watchedAt === undefined && !leftOut);
+  const unwatched = all.filter(({ watchedAt, isSkipped }) => watchedAt === undefined && !isSkipped);
   const earlierOf = new Map(unwatched.map(({ name, after }) => [name, after]));
   const names = new Set(all.filter(({ awaited }) => awaited !== false).map(({ name }) => name));
   // Iterating a Set also visits entries added in the loop, so this follows `after` lists to any depth.
@@ -161,7 +161,7 @@ export function isSettled(
 }
 
 export function waitStatusOf(snapshot: PrerequisiteSnapshot, now: Milliseconds, deadlineAt: Milliseconds): WaitStatus {
-  if (snapshot.leftOut === true) return { is: 'skipped' };
+  if (snapshot.isSkipped === true) return { is: 'skipped' };
   if (snapshot.status === 'broken') return { is: 'broken' };
 
   const { metSince = Infinity } = snapshot;

@@ -19,7 +19,7 @@ export type RunResult = Ending & { readonly exitCode: number };
 /** Does what remains once the cluster works or muster has given up, and emits the last event of the run. */
 export async function endRun(activeRun: ActiveRun, startEnding: Ending): Promise<RunResult> {
   const { context, diagnostics, publisher } = activeRun;
-  context.orders.accept([]);
+  context.adminRequests.accept([]);
   const ending = endsWell(startEnding) ? startEnding : await cleanUp(activeRun, startEnding);
 
   reportSkippedServices(context, ending);

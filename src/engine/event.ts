@@ -62,7 +62,7 @@ export interface Attempt {
   readonly last: string;
 }
 
-/** The sum of a boot's runs. Its times count from the boot's first attempt, on the monotonic clock. */
+/** The sum of a boot's runs. Its times count from the boot's first run, on the monotonic clock. */
 export interface BootSoFar {
   readonly tookMs: Milliseconds;
   /** True if the cluster has started, so that later runs no longer belong to the boot. */

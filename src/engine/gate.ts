@@ -61,13 +61,15 @@ export async function watchJobsAhead(context: RunContext, queue: BootQueue): Pro
   const targets = pulledIn.filter(target => ahead.has(target));
   await Promise.all(targets.map(target => startTarget(context, target, starting)));
 
+  const describeJob = (unit: string): string[] => {
+    if (heldBack.has(unit) && isGateShut(context)) return [];
+    const job = unitStates.get(unit)?.job ?? (starting.has(unit) ? { type: 'start' } : undefined);
+    return job ? [`${unit}/${job.type ?? 'job'}`] : [];
+  };
+
   return {
     blockers: () => [
-      ...[...ahead].flatMap(unit => {
-        if (heldBack.has(unit) && isGateShut(context)) return [];
-        const job = unitStates.get(unit)?.job ?? (starting.has(unit) ? { type: 'start' } : undefined);
-        return job ? [`${unit}/${job.type ?? 'job'}`] : [];
-      }),
+      ...[...ahead].flatMap(describeJob),
       ...[...stops].filter(unit => isBeingStopped(unitStates.get(unit))).map(unit => `${unit}/stop`),
     ],
     recheckDuring: jobRechecker(context, [...ahead, ...stops], starting),
@@ -77,7 +79,10 @@ export async function watchJobsAhead(context: RunContext, queue: BootQueue): Pro
       // After=. systemd would delay that service anyway.
       for (const unit of after) spare.delete(unit);
       const busy = [...ahead].filter(unit => unitStates.get(unit)?.job !== undefined && !heldBack.has(unit));
-      if (spare.size === 0 || !(await startPast(busy, spare, context))) return false;
+      if (spare.size === 0) return false;
+
+      const hasStarted = await startPast(busy, spare, context);
+      if (!hasStarted) return false;
       for (const unit of busy) ahead.delete(unit);
       return true;
     },
@@ -86,7 +91,7 @@ export async function watchJobsAhead(context: RunContext, queue: BootQueue): Pro
 
 const recheckEvery: Milliseconds = 3000;
 
-/** Implements {@link Gate.recheckDuring}. An answer of systemd wakes the run only if it differs from the cache. */
+/** Implements `recheckDuring`. An answer of systemd wakes the run only if it differs from the cache. */
 function jobRechecker(context: RunContext, units: readonly string[], starting: Set<string>): Gate['recheckDuring'] {
   const { unitStates, wakeup } = context;
   const { clock } = context.ports;
@@ -121,7 +126,10 @@ function notNeeded({ config, progress }: RunContext, isDeadline: boolean): Set<s
   const isSkipped = ({ prerequisite }: PrerequisiteUnit) => progress.leftOut.has(prerequisite.name);
   const skipped = named.filter(isSkipped).map(({ unit }) => unit);
   const units = new Set(isDeadline ? unitsUnderTheCluster(config) : skipped);
-  for (const one of named) if (one.prerequisite.required && !one.alternative && !isSkipped(one)) units.delete(one.unit);
+  for (const entry of named) {
+    const isNeeded = entry.prerequisite.required && !entry.alternative && !isSkipped(entry);
+    if (isNeeded) units.delete(entry.unit);
+  }
   return units;
 }
 
@@ -138,9 +146,11 @@ async function startPast(busy: readonly string[], spare: ReadonlySet<string>, co
   units.delete(agentDepsTarget);
   if (units.size === 0 || [...units].some(unit => !spare.has(unit))) return false;
 
-  const argv = ['systemctl', 'start', '--job-mode=ignore-dependencies', agentDepsTarget];
-  if (!dryRun && (await ports.commands.run(argv, { timeout: 25_000, signal: stop.signal })).exitCode !== 0)
-    return false;
+  if (!dryRun) {
+    const argv = ['systemctl', 'start', '--job-mode=ignore-dependencies', agentDepsTarget];
+    const { exitCode } = await ports.commands.run(argv, { timeout: 25_000, signal: stop.signal });
+    if (exitCode !== 0) return false;
+  }
 
   for (const unit of units) {
     const message = `the start of ${unit} did not end, so muster stopped waiting for it`;

@@ -37,7 +37,7 @@ export const guardFiles = [
 
 const pathOf = (name: string): string => `${guardFolder}/${name}`;
 
-export interface GuardOptions {
+interface GuardOptions {
   readonly files: Pick<Files, 'read' | 'type' | 'entry' | 'write'>;
   readonly clock: Pick<Clock, 'wallTime'>;
   readonly bootId: string;
@@ -48,7 +48,7 @@ export interface GuardOptions {
  * Says whether this node may rejoin the cluster. Fields are unset if muster could not or did not read the crash
  * records.
  */
-export interface GuardAnswer extends Partial<RejoinDecision> {
+interface GuardAnswer extends Partial<RejoinDecision> {
   /** A problem with the crash records, such as a damaged file, for a warning to the administrator. */
   readonly trouble: string | undefined;
 }
@@ -175,7 +175,7 @@ export interface LastRun {
   readonly at: string | undefined;
 }
 
-export interface GuardFacts {
+interface GuardFacts {
   readonly rejoin: Rejoin;
   readonly lastRun: LastRun | undefined;
   readonly record: GuardRecord;
@@ -184,7 +184,7 @@ export interface GuardFacts {
   readonly now: string;
 }
 
-export interface RejoinDecision {
+interface RejoinDecision {
   /**
    * The reason and advice for a held node, or undefined if the node may join. `step` is the last step of the advice.
    */

@@ -1,4 +1,4 @@
-/** Asks for the advice of a run. Advice that throws or hangs costs only itself, and leaves a note in the report. */
+/** Runs the checks that explain a run. One that throws or hangs cannot fail the run, and leaves a note in the report. */
 import { pacemaker } from '../cluster/units.ts';
 import { ignoreAbort, scope, timedOut, within } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
@@ -56,7 +56,7 @@ export class Inquiry {
   }
 }
 
-/** Reports what else this node knows about its trouble. Never rejects. */
+/** Reports earlier crashes of this node, and after a problem its failed units. Never rejects. */
 export async function reportEvidence(
   context: RunContext,
   { outcome, lostSystemd, obstacles = [] }: Ending,
@@ -119,7 +119,8 @@ async function diagnose(context: RunContext, ending: Ending): Promise<Partial<En
   // service is down, because nothing else starts it.
   const isLeftDown = config.services.some(one => one.required && !one.evenIfHeld && !isUp(unitStates.get(one.unit)));
   if (rerun === 'none') return { advice, rerunCommand: isLeftDown ? 'muster up' : undefined };
-  return { advice, rerunCommand: rerun === 'restart' && isUp(unitStates.get(pacemaker)) ? stopFirst : rerunCommand };
+  const needsStop = rerun === 'restart' && isUp(unitStates.get(pacemaker));
+  return { advice, rerunCommand: needsStop ? stopFirst : rerunCommand };
 }
 
 /**

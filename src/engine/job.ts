@@ -97,7 +97,7 @@ const askEvery: Milliseconds = 10_000;
 const startGrace: Milliseconds = 10_000;
 const startTimeoutWithoutLimit: Milliseconds = 300_000;
 
-export interface Starting {
+interface Starting {
   readonly service: Service;
   readonly attempt: number;
   /**
@@ -111,7 +111,7 @@ export interface Starting {
  * The end of a start job. `timeout` is set if muster gave up on a job that was still queued or running. A retry would
  * not speed that job up.
  */
-export type JobOutcome = JobEnd & { readonly timeout?: StartFailure };
+type JobOutcome = JobEnd & { readonly timeout?: StartFailure };
 
 /**
  * Waits for a start job that muster has requested. The start timeout counts from when the job leaves systemd's queue. A
@@ -174,7 +174,9 @@ async function inQueue(context: RunContext, unit: string, job: Job, limit: Milli
     // wait for the queued job to sbd's TimeoutStartSec=, if that is finite.
     const { activeState, service } = await ports.systemd.details(inFront);
     const longer = activeState === 'activating' ? (service?.timeoutStartMs ?? 0) + startGrace - limit : 0;
-    return longer > 0 && Number.isFinite(longer) ? await within(left, longer, ports.clock, stop.signal) : timedOut;
+    const mayExtend = longer > 0 && Number.isFinite(longer);
+    if (!mayExtend) return timedOut;
+    return await within(left, longer, ports.clock, stop.signal);
   } catch (error) {
     // muster was told to stop, so cancel the queued job. But keep pacemaker's job, because corosync is up and must not
     // run without pacemaker.

@@ -50,8 +50,10 @@ export class JointStart {
    */
   static isPossible(context: RunContext): boolean {
     const { config, progress, unitStates } = context;
-    const [own, other] = [progress.facts.get(corosync), progress.facts.get(pacemaker)];
-    const [first, last] = [unitsOf(config).indexOf(corosync), unitsOf(config).indexOf(pacemaker)];
+    const own = progress.facts.get(corosync);
+    const other = progress.facts.get(pacemaker);
+    const first = unitsOf(config).indexOf(corosync);
+    const last = unitsOf(config).indexOf(pacemaker);
     if (!own || !other || last < first || isUp(unitStates.get(pacemaker))) return false;
 
     const areAdjacent = config.services.slice(first + 1, last).every(one => one.unit === qdevice && !one.required);
@@ -65,10 +67,9 @@ export class JointStart {
    */
   get order(): readonly Service[] {
     const { config } = this.#context;
-    const own = config.services.filter(({ unit }) => unit === pacemaker);
-    return config.services
-      .filter(one => !own.includes(one))
-      .toSpliced(unitsOf(config).indexOf(corosync) + 1, 0, ...own);
+    const moved = config.services.filter(({ unit }) => unit === pacemaker);
+    const others = config.services.filter(({ unit }) => unit !== pacemaker);
+    return others.toSpliced(unitsOf(config).indexOf(corosync) + 1, 0, ...moved);
   }
 
   /** Asks systemd to start pacemaker, which pulls in corosync, unless both have a job. Resolves with corosync's job. */
@@ -77,7 +78,8 @@ export class JointStart {
     this.#bringsDevice = !isUp(unitStates.get(qdevice));
     const { openedFor } = this.#queue;
     this.joined = openedFor ? openedFor === 'request' : stackOf(this.#context) === 'starting';
-    const asked = this.#queue.takeJob(pacemaker)?.then(job => ({ job })) ?? requestStart(this.#context, pacemaker);
+    const queuedJob = this.#queue.takeJob(pacemaker);
+    const asked = queuedJob?.then(job => ({ job })) ?? requestStart(this.#context, pacemaker);
     progress.requested.add(corosync).add(pacemaker);
 
     const request = await asked;
@@ -88,7 +90,9 @@ export class JointStart {
 
     this.#job = request.job;
     const job = await (this.#queue.takeJob(corosync) ?? ports.systemd.follow(corosync));
-    if (job.id !== 0) return { job };
+    const isStillQueued = job.id !== 0;
+    if (isStillQueued) return { job };
+
     const ended = job.ended.then(async end => ({ ...end, result: await missedResult(this.#context, end) }));
     ended.catch(logError);
     return { job: { ...job, ended } };
@@ -142,7 +146,8 @@ export class JointStart {
    */
   leave(): void {
     const { progress, emit } = this.#context;
-    if (!this.take() || !progress.requested.has(pacemaker)) return;
+    const job = this.take();
+    if (!job || !progress.requested.has(pacemaker)) return;
     progress.handled.add(pacemaker);
     emit({ type: 'service-requested', unit: pacemaker, attempt: (progress.attempts.get(pacemaker) ?? 0) + 1 });
   }

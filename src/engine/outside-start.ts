@@ -24,7 +24,7 @@ export async function completeOutsideStart(
   when: OutsideStart,
 ): Promise<Ending> {
   const { config, dryRun } = context;
-  context.orders.accept([]);
+  context.adminRequests.accept([]);
   context.emit({ type: 'stack-found', when });
   if (stack === 'corosync-alone' && !context.recover) {
     const message = `${corosync} was already running without pacemaker, so this node votes and its peers may fence it. muster started pacemaker at once, without waiting`;

@@ -24,7 +24,7 @@ import { clusterServiceNeededBy, requestWithoutCluster } from './start-without-c
 import { Stopped } from './stop-signal.ts';
 
 /** The prerequisite for which muster starts a unit or repeats an action. */
-export interface Prompted {
+interface Prompted {
   /** Records why the start of the prerequisite's unit has failed, so that the prerequisite's status shows it. */
   readonly note: (text: string) => void;
   /**
@@ -113,8 +113,8 @@ async function startAfterFailures(
 }
 
 /**
- * Resolves when the unit has failed, or an isolate has stopped it. A later attempt of muster.service may last long, so
- * there it also resolves after each deadline, as a new attempt would. That repeats a start that systemd has refused or
+ * Resolves when the unit has failed, or an isolate has stopped it. A restarted muster.service may last long, so
+ * there it also resolves after each deadline, as a restart would. That repeats a start that systemd has refused or
  * somebody has cancelled.
  */
 async function untilStartIsDue(

@@ -94,10 +94,11 @@ export class Publisher {
     // prerequisite may depend on a cluster resource, which location rules might keep off a degraded node.
     const lacksOwn = unmet.some(({ planned }) => planned.requiredBy.length === 0);
     const failed = this.#state.services.rows().some(({ status }) => status === 'failed');
+    const isDegraded = lacksOwn || (outcome === 'degraded' && (failed || unmet.length === 0));
     const waited = outcome === 'starting' ? undefined : this.#describeWait?.(this.#state);
     const values = {
       // Location rules use the degraded attribute to keep resources off this node, so it is written first.
-      [attributes.degraded]: lacksOwn || (outcome === 'degraded' && (failed || unmet.length === 0)) ? '1' : '0',
+      [attributes.degraded]: isDegraded ? '1' : '0',
       [attributes.unmet]: unmet.map(({ planned }) => planned.name).join(','),
       [attributes.outcome]: outcome,
       [attributes.time]: isoTime(this.#ports.clock.wallTime().getTime()),

@@ -33,13 +33,14 @@ const diskLimit: Milliseconds = 20_000;
 
 /**
  * Returns the outcome `held` if this node may not rejoin by itself after a crash. Returns undefined if it may, or if
- * somebody else has started the cluster.
+ * somebody else has started the cluster. It also records the wait on disk, and sets the pause after a crash.
  */
 export async function heldByGuard(context: RunContext): Promise<Ending | undefined> {
   const { guard, ports, dryRun, stop } = context;
   const { rejoin } = context.config;
   if (!guard || !usesGuard(rejoin) || stackOf(context) !== 'down') return undefined;
-  if (!(await comesToRest(context)) || stackOf(context) !== 'down') return undefined;
+  const hasSettled = await comesToRest(context);
+  if (!hasSettled || stackOf(context) !== 'down') return undefined;
 
   const answer = await within(dryRun ? guard.look() : guard.enter(), diskLimit, ports.clock, stop.signal);
   const advice = `see what is wrong with the disk: findmnt -T ${guardFolder}`;
@@ -74,7 +75,8 @@ async function comesToRest(context: RunContext): Promise<boolean> {
 
   let giveUpAt = ports.clock.now() + corosyncSettles + guardSettles;
   for (;;) {
-    const [guard, own] = [unitStates.get(guardUnit), unitStates.get(corosync)];
+    const guard = unitStates.get(guardUnit);
+    const own = unitStates.get(corosync);
     if (guard?.loadState !== 'loaded' || isInactive(guard) || stackOf(context) !== 'down') return true;
     if (!own || isDown(own)) giveUpAt = Math.min(giveUpAt, ports.clock.now() + guardSettles);
     if (ports.clock.now() >= giveUpAt) return own?.activeState !== 'activating' && own?.job?.type !== 'start';
@@ -120,7 +122,8 @@ export async function watchOver(context: RunContext): Promise<void> {
   // Start muster-guard.service only if it is enabled, because systemd would otherwise stop it again at once. The
   // message `guard-missing` reports that case.
   if (unit.loadState !== 'loaded' || unit.unitFileState !== 'enabled') return;
-  const reason = (await hasWrittenMark(context, unit)) ? await checkMark(context, guard) : await startGuard(context);
+  const hasFinished = await hasWrittenMark(context, unit);
+  const reason = hasFinished ? await checkMark(context, guard) : await startGuard(context);
   if (reason === undefined) return;
 
   const severity = config.rejoin.afterUncleanShutdown === 'hold' ? 'error' : 'warning';
@@ -156,7 +159,6 @@ async function startGuard(context: RunContext): Promise<string | undefined> {
   if ('refused' in request) return `systemd refused to start it: ${request.refused.message}`;
   const ended = await within(request.job.ended, guardSettles, context.ports.clock, context.stop.signal);
   if (ended === timedOut) return 'it does not finish';
-  return (await hasWrittenMark(context, ended.unit))
-    ? undefined
-    : `it could not write its record: journalctl -b -u ${guardUnit}`;
+  const hasFinished = await hasWrittenMark(context, ended.unit);
+  return hasFinished ? undefined : `it could not write its record: journalctl -b -u ${guardUnit}`;
 }

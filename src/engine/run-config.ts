@@ -86,7 +86,7 @@ export function withRelaxedTimeouts(config: Config, run: RunSettings): Config {
 const longestWait: Milliseconds = 50 * 60_000;
 
 /**
- * True if a restarted run may wait for one more deadline. So each attempt waits up to twice as long as all before it.
+ * True if a restarted run may wait for one more deadline. So each invocation waits up to twice as long as all before it.
  */
 export function mayRenew(context: RunContext, renewedBy: Milliseconds): boolean {
   const { config, identity, progress } = context;

@@ -17,7 +17,7 @@ export function withOwnWords(detail: string, unit: string, log: readonly string[
 
 /**
  * True if the unit is down, and systemd is not about to restart it (Restart=). systemd shows a service as failed for an
- * instant before it restarts it, so ask systemd a second time before you report a fall.
+ * instant before it restarts it, so ask systemd a second time before you report it as down.
  */
 export function hasFallen(state: UnitState | undefined): boolean {
   if (state === undefined || restartIsDue(state)) return false;

@@ -27,7 +27,7 @@ const answerLimit: Milliseconds = 250;
 export async function noticeShutdown({ ports, stop, finished }: RunContext): Promise<void> {
   const isStopping = async (): Promise<boolean> => {
     const state = await ports.systemd.systemState();
-    // systemd 239 calls a shutdown `starting` if the boot has not ended.
+    // systemd 239 calls a shutdown `starting` while jobs of the boot are still queued.
     if (state !== 'starting') return state === 'stopping';
     return (await ports.systemd.list(['shutdown.target'])).some(({ job }) => job?.type === 'start');
   };

@@ -102,7 +102,7 @@ export class ServiceStartSequence implements Disposable {
  */
 async function startTheRest(
   context: RunContext,
-  { queue, stopOrders }: Waits,
+  { queue, stopRequests }: Waits,
   failure: Ending | undefined,
 ): Promise<Ending | undefined> {
   if (!leavesDaemonsOut(context)) {
@@ -110,7 +110,7 @@ async function startTheRest(
     return failure;
   }
 
-  const held = await stopOrders.heldNow();
+  const held = await stopRequests.heldNow();
   if (held) return held;
   await queue.letThrough(pacemaker);
   await queue.finish();
@@ -196,7 +196,8 @@ export async function startEvenIfHeld(context: RunContext): Promise<void> {
 
     const names = requires.filter(name => !progress.leftOut.has(name));
     const needed = config.prerequisites.filter(({ name, required }) => required && names.includes(name));
-    const detail = listing('not started without what it requires:', await unmetOf(needed, probes, stop.signal));
+    const unmet = await unmetOf(needed, probes, stop.signal);
+    const detail = listing('not started without what it requires:', unmet);
     if (detail) {
       progress.handled.add(unit);
       emit({ type: 'service-skipped', unit, cause: 'requires', detail });
@@ -221,7 +222,7 @@ function leavesCorosyncAlone({ config, unitStates, progress }: RunContext): bool
 }
 
 /**
- * Returns a failure if pacemaker was already running but a required service before it, such as corosync, is down.
+ * Reports a failure if pacemaker was already running but a required service before it, such as corosync, is down.
  * muster starts nothing in such a cluster.
  */
 async function downBelowPacemaker(context: RunContext): Promise<Ending | undefined> {
@@ -281,7 +282,8 @@ export function namesLeftOut({ config, progress }: RunContext): string[] {
  */
 function besideTheCluster({ config, unitStates, progress }: RunContext, ending: Ending): Ending {
   const manager = managerOf(config);
-  const [culpritAt, managerAt] = [unitsOf(config).indexOf(ending.culprit ?? ''), unitsOf(config).indexOf(manager)];
+  const culpritAt = unitsOf(config).indexOf(ending.culprit ?? '');
+  const managerAt = unitsOf(config).indexOf(manager);
   if (!isUp(unitStates.get(manager)) || culpritAt === -1) return ending;
   const clusterNote = manager === pacemakerRemote ? 'pacemaker_remote works' : 'corosync and pacemaker work';
   if (culpritAt > managerAt && progress.ready.has(manager)) return { ...ending, clusterNote };

@@ -159,12 +159,12 @@ export class Start {
     stop.signal.throwIfAborted();
   }
 
-  /** Returns a reason not to request the start again, if there is one. Call this before each further request. */
+  /** Waits for corosync's prerequisites before a further request. Returns a reason not to make it, if there is one. */
   async #objectionToRetry(): Promise<string | undefined> {
     const lost = this.#lostDaemon();
     if (lost) return `${lost} went down`;
     if (this.service.unit === corosync) this.#unmet = await this.#waits?.beforeRetry();
-    else if (clusterDaemons.includes(this.service.unit)) this.#unmet = await this.#waits?.stopOrders.heldNow();
+    else if (clusterDaemons.includes(this.service.unit)) this.#unmet = await this.#waits?.stopRequests.heldNow();
     return this.#unmet?.reason;
   }
 
@@ -217,7 +217,8 @@ export class Start {
     const culprits = down.map(({ id, activeState }) => `${id} (${activeState})`);
     const lack = verdict.detail + listing(':', culprits);
     const sbdReason = await whySbdCannotStart(context, down, since);
-    const detail = withOwnWords(clauses(sbdReason ? `${lack}, because ${sbdReason}` : lack, besides), source.id, log);
+    const reason = sbdReason ? `${lack}, because ${sbdReason}` : lack;
+    const detail = withOwnWords(clauses(reason, besides), source.id, log);
     return this.#fail(end.result, sbdReason ? hopeless(detail) : { ...verdict, detail }, log);
   }
 
@@ -296,9 +297,8 @@ export class Start {
 
     this.queueTime -= ports.clock.now() - began;
     const objection = await this.#objectionToRetry();
-    return objection
-      ? hopeless(`systemd refused the start until ${other} had stopped, and meanwhile: ${objection}`)
-      : undefined;
+    if (!objection) return undefined;
+    return hopeless(`systemd refused the start until ${other} had stopped, and meanwhile: ${objection}`);
   }
 
   /**

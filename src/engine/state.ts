@@ -257,7 +257,7 @@ const firstPause: Milliseconds = 10_000;
 const longestPause: Milliseconds = 300_000;
 
 function plannedPrerequisite(planned: AnnouncedPrerequisite, at: Milliseconds): PrerequisiteState {
-  const told = { count: 0, lastAt: at, untold: 0 };
+  const told: Throttle = { count: 0, lastAt: at, untold: 0 };
   return { planned, status: 'pending', since: at, lost: 0, losses: { ...told, firstAt: at }, skipReason: '', told };
 }
 
@@ -336,7 +336,7 @@ export interface ServiceState {
   readonly observed?: ObservationStatus;
 }
 
-export interface ServiceAttempt {
+interface ServiceAttempt {
   readonly number: number;
   readonly requestedAt: Milliseconds;
   /** The time at which the start job left the queue. */

@@ -189,7 +189,8 @@ export async function rollBack(context: RunContext, stack: string[]): Promise<{ 
   await noteOwnStop(context);
   // Only a shutdown may interrupt these stops, because it stops both daemons anyway. After SIGINT or SIGTERM, corosync
   // would be left without pacemaker.
-  const failed = (await stopInOrder(stack, ports, report, stop.shutdown)).find(({ result }) => result === 'failed');
+  const results = await stopInOrder(stack, ports, report, stop.shutdown);
+  const failed = results.find(({ result }) => result === 'failed');
   return failed ? { stuck: `${failed.unit} did not stop: ${failed.detail}` } : { stopped: true };
 }
 
@@ -261,7 +262,7 @@ async function noteOwnStop(context: RunContext): Promise<void> {
   if (guard && usesGuard(config.rejoin)) await ports.files.write(ownStopNote, '').catch(logError);
 }
 
-/** If this attempt is killed, the next one must not take its stop for that of an administrator. */
+/** If this invocation is killed, the next one must not mistake its stop for that of an administrator. */
 export async function noteStoppingAttempt(context: RunContext): Promise<void> {
   const { ports, identity } = context;
   if (isBoot(context)) await ports.files.write(stoppingAttemptNote, `${identity.pid}\n`).catch(logError);

@@ -8,7 +8,7 @@ import type { StopCause } from './event.ts';
 export class Stop {
   readonly #controller = new AbortController();
   readonly #shutdown = new AbortController();
-  /** Aborts when the run is told to stop, with a {@link Stopped} error as its reason. */
+  /** Aborts when the run is told to stop, with `Stopped` as its reason. */
   readonly signal = this.#controller.signal;
   /** Aborts only when the system goes down. Use it for work that SIGINT or SIGTERM must not leave half done. */
   readonly shutdown = this.#shutdown.signal;

@@ -1,4 +1,4 @@
-/** Gives each service of muster.yaml its turn, with as few parked jobs as systemd's own orders allow. */
+/** Keeps the boot's queued jobs in the order of muster.yaml, and parks as few as systemd's own ordering allows. */
 import { isOfTheSite, isOwn, waitsForAny, waitsOutside, type JobGraph } from '../gate/behind-the-gate.ts';
 import { gateUnit } from '../gate/units.ts';
 import { behindTheCluster, clusterDaemons, corosync, pacemaker, qdevice } from '../cluster/units.ts';
@@ -23,14 +23,14 @@ export async function letPass(unit: string, graph: JobGraph, systemd: Systemd): 
   if (!job || waitsForAny(graph, unit, gated)) return false;
   if ((await systemd.jobsBefore(job.id)).length !== 1) return true;
 
-  // Since systemd 247, a job that ignores its orders holds no other job back. systemd would notice that when another
+  // Since systemd 247, a job that ignores its ordering holds no other job back. systemd would notice that when another
   // job ahead of one ends.
   const followers = (graph.get(unit) ?? []).filter(one => isOfTheSite(one.unit) && !gated.includes(one.unit));
   if (await waitsOutside(followers, graph, systemd)) return false;
   return (await systemd.startAtOnce(unit)) === undefined;
 }
 
-/** True if the daemons are all that muster starts, and nothing can put their jobs out of turn. */
+/** True if the daemons are all that muster starts, and nothing can put their jobs out of order. */
 export function hasOnlyDaemons(context: RunContext): boolean {
   const { config } = context;
   if (corosyncConditions(context).length > 0) return false;

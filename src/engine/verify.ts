@@ -1,5 +1,5 @@
 /**
- * Proves that all started services work, and that they still do at the end of the run.
+ * Verifies that all started services work, and that they still do at the end of the run.
  *
  * This is what happens if a required service is active but never ready, such as a pacemaker that never comes online:
  *
@@ -8,8 +8,8 @@
  * 2. The service is reported as failed, with the reason from its last check and its log. `attempts` of the service
  *    does not apply, because it still runs. It does apply if a service other than the daemons dies before it is ready.
  * 3. By default the stack has one attempt, and muster leaves corosync and pacemaker running. `stack.attempts` and
- *    `stack.onFailure` change that (bring-up.ts).
- * 4. The run ends with the outcome `failed`, exit status 1 and a diagnosis of the cause (ending.ts).
+ *    `stack.onFailure` change that (src/engine/bring-up.ts).
+ * 4. The run ends with the outcome `failed`, exit status 1 and a diagnosis of the cause (src/engine/ending.ts).
  * 5. systemd does not restart muster, because muster.service lists status 1 in RestartPreventExitStatus=.
  */
 import { invocationOf, lastLog } from '../cluster/logs.ts';
@@ -197,7 +197,8 @@ export class Verification {
       const failure = await this.#untilWorking(check, signal);
       if (!failure) {
         if (unit === corosync) unitStates.when(unit, hasFallen, fell, this.#abandoned);
-        if (unit === pacemaker && (await leaveStandby(this.#context, signal))) this.#reportCluster({ standby: false });
+        const hasLeftStandby = unit === pacemaker && (await leaveStandby(this.#context, signal));
+        if (hasLeftStandby) this.#reportCluster({ standby: false });
         check.result = { is: 'ready' };
       } else if ('is' in failure) {
         check.result = failure;
@@ -216,7 +217,7 @@ export class Verification {
     if (failsTheRun(check)) wakeup.poke();
   }
 
-  /** Like `#untilReady`, but a service that dies straight after its start gets its remaining attempts. */
+  /** Waits until the service is ready. One that dies straight after its start gets its remaining attempts. */
   async #untilWorking(check: ServiceCheck, signal: AbortSignal): Promise<Failure | Failed | undefined> {
     const { unitStates, ports } = this.#context;
     const { unit, start } = check;
@@ -396,8 +397,8 @@ export class Verification {
     // Skip this query if corosync was checked a moment ago, as happens when all services were already running.
     if (ports.clock.now() - this.#corosyncSeenAt < readiness.every) return;
     const { status, reason, cluster } = await readiness.look(stop.signal);
-    if (this.#reportCluster(cluster) && status === 'met')
-      emit({ type: 'service-observed', unit: corosync, status, reason });
+    const hasChanged = this.#reportCluster(cluster);
+    if (hasChanged && status === 'met') emit({ type: 'service-observed', unit: corosync, status, reason });
   }
 
   /** Merges what one check has seen into the view of the cluster. If that changes, reports it and returns true. */

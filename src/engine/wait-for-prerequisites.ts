@@ -25,19 +25,19 @@ export async function waitForPrerequisites(
   diagnostics: Inquiry,
 ): Promise<WaitResult> {
   const { config, ports, stop } = context;
-  const { queue, stopOrders } = waits;
+  const { queue, stopRequests } = waits;
   const stack = stackOf(context);
   // The cluster is already up, so checking the node's set-up for problems now delays no start.
   if (stack === 'running' && !context.recover) void diagnostics.findings();
   if (stack === 'corosync-alone' && hasPacemakerEnded(context)) {
     // Somebody may have stopped pacemaker while muster.service restarted.
-    await untilAborted(stopOrders.heed(), stop.signal);
-    if (stopOrders.held) return { is: 'ended', ending: stopOrders.held };
+    await untilAborted(stopRequests.heed(), stop.signal);
+    if (stopRequests.held) return { is: 'ended', ending: stopRequests.held };
   }
   if (stack !== 'down') return { is: 'started-elsewhere', stack, when: whenStarted(context) };
 
   waits.watchlist.startImplicitChecks();
-  const subscribing = Promise.all([watchJobsAhead(context, queue), stopOrders.heed()]);
+  const subscribing = Promise.all([watchJobsAhead(context, queue), stopRequests.heed()]);
   const subscriptions = await within(subscribing, config.deadline, ports.clock, stop.signal);
   if (subscriptions === timedOut) throw new SystemdError('systemd-late');
 

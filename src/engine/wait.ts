@@ -1,8 +1,6 @@
 /**
  * Waits for prerequisites. Each wait is a loop that asks decide-wait.ts and then sleeps until something changes. All
  * prerequisites must be met at the same moment, so a prerequisite that is lost meanwhile is waited for again.
- *
- * The gate is the last point before muster requests the cluster. gate.ts finds out whether systemd's jobs keep it shut.
  */
 import { corosync } from '../cluster/units.ts';
 import { behindTheGate, servicesBehindTheCluster } from '../config/behind-the-gate.ts';
@@ -60,7 +58,7 @@ interface GatePrerequisites {
 export class Waits {
   readonly watchlist: Watchlist;
   readonly queue: BootQueue;
-  readonly stopOrders: StopOrders;
+  readonly stopRequests: StopOrders;
   /** The prerequisites that the run went on without: optional or skipped ones. */
   missing = new Set<string>();
   readonly #context: RunContext;
@@ -84,10 +82,10 @@ export class Waits {
   /** The blocking systemd jobs that were last reported, so that the same list is not reported twice. */
   #reportedJobs = '';
 
-  constructor(context: RunContext, queue: BootQueue, stopOrders: StopOrders) {
+  constructor(context: RunContext, queue: BootQueue, stopRequests: StopOrders) {
     this.#context = context;
     this.queue = queue;
-    this.stopOrders = stopOrders;
+    this.stopRequests = stopRequests;
     this.watchlist = new Watchlist(context);
     this.#peers = new PeerFollower(context);
     this.#carrier = new CarrierWait(context, this.watchlist);
@@ -98,9 +96,9 @@ export class Waits {
    * ahead of the cluster.
    */
   async atTheGate(gate: Gate): Promise<WaitResult> {
-    const { ports, orders, progress } = this.#context;
+    const { ports, adminRequests, progress } = this.#context;
     const began = Math.max(ports.clock.now(), progress.pausedUntil);
-    orders.accept(this.#passed ? ['skip'] : ['skip', 'reload']);
+    adminRequests.accept(this.#passed ? ['skip'] : ['skip', 'reload']);
 
     try {
       for (;;) {
@@ -109,7 +107,7 @@ export class Waits {
         if (result.is !== 'reloaded') return result;
       }
     } finally {
-      orders.accept([]);
+      adminRequests.accept([]);
       this.#peers.watchIf(false);
       this.#spent += ports.clock.now() - began;
     }
@@ -175,11 +173,17 @@ export class Waits {
       }
 
       startAt ??= ports.clock.now() + stagger(context);
-      if (ports.clock.now() < startAt) wokenAt = await this.#sleep(startAt);
-      else if (!(await this.watchlist.refresh(wokenAt, awaited)) && context.orders.queue.length === 0) {
-        this.#passGate(gate, all, statuses, deadlineAt);
-        return { is: 'met' };
+      if (ports.clock.now() < startAt) {
+        wokenAt = await this.#sleep(startAt);
+        continue;
       }
+
+      // A repeated check or a new request may change the decision.
+      const hasRechecked = await this.watchlist.refresh(wokenAt, awaited);
+      if (hasRechecked || context.adminRequests.queue.length > 0) continue;
+
+      this.#passGate(gate, all, statuses, deadlineAt);
+      return { is: 'met' };
     }
   }
 
@@ -205,7 +209,7 @@ export class Waits {
     if (stack !== 'down') return { is: 'started-elsewhere', stack, when: 'during-wait' };
 
     const unusable = leavesDaemonsOut(this.#context) ? undefined : unusableService(config, unitStates);
-    const hopeless = unusable ?? this.stopOrders.held;
+    const hopeless = unusable ?? this.stopRequests.held;
     if (hopeless) return { is: 'ended', ending: hopeless };
     return undefined;
   }
@@ -280,18 +284,18 @@ export class Waits {
 
   async #heldByStop(): Promise<Ending | undefined> {
     if (stackOf(this.#context) !== 'down' || this.queue.bootWait.isRequested) return undefined;
-    return this.stopOrders.heldNow();
+    return this.stopRequests.heldNow();
   }
 
   /** Waits, with a new deadline, for the prerequisites in the service's `requires`. */
   async #untilRequiredHold(service: Service, earlier: Verification): Promise<Ending | undefined> {
     const { unit, requires } = service;
-    const { config, ports, unitStates, orders, progress, emit } = this.#context;
+    const { config, ports, unitStates, adminRequests, progress, emit } = this.#context;
     const awaited = new Set(requires);
     let wokenAt = ports.clock.now();
     const deadlineAt = wokenAt + config.deadline;
     this.#reportedNames = '';
-    orders.accept(['skip']);
+    adminRequests.accept(['skip']);
 
     try {
       for (;;) {
@@ -309,7 +313,8 @@ export class Waits {
         }
 
         if (verdict.is === 'holds') {
-          if ((await this.watchlist.refresh(wokenAt, awaited)) || orders.queue.length > 0) continue;
+          const hasRechecked = await this.watchlist.refresh(wokenAt, awaited);
+          if (hasRechecked || adminRequests.queue.length > 0) continue;
           for (const name of notHolding(awaited, statuses)) this.missing.add(name);
           return undefined;
         }
@@ -320,7 +325,7 @@ export class Waits {
         wokenAt = await this.#sleep(verdict.wakeAt);
       }
     } finally {
-      orders.accept([]);
+      adminRequests.accept([]);
     }
   }
 
@@ -357,7 +362,7 @@ export class Waits {
    * all of muster if `services` or `stack` changed.
    */
   #obeyOrders(): WaitResult | Reloaded | undefined {
-    const { queue } = this.#context.orders;
+    const { queue } = this.#context.adminRequests;
     for (let order = queue.shift(); order; order = queue.shift()) {
       if (order.is === 'skip') this.watchlist.skip(order.name, order.by);
       if (order.is !== 'reload') continue;
@@ -410,7 +415,7 @@ export class Waits {
     const limit =
       status?.is === 'late' && status.limit === 'timeout' ? own : withinDeadline(this.#context.config.deadline);
     const advice = alone && hint !== undefined ? `${hint}; ${checkNow}` : checkNow;
-    // At boot the deadline ends only an attempt, and not the wait.
+    // At boot the deadline ends only this invocation, and not the wait.
     if (isBoot(this.#context)) return { ...ending, reason: describe('is still not met', 'are still not met'), advice };
     return { ...ending, reason: describe(`was not met ${limit}`, `were not met ${limit}`), advice };
   }

@@ -29,7 +29,7 @@ export class Watch {
   /** The prerequisite's status that muster reported last, so that it reports only changes. */
   reportedStatus: WaitStatus['is'] = 'pending';
   /** True if muster still watches the prerequisite, but reports nothing about it. */
-  hushed = false;
+  isMuted = false;
   /** True if a dry run has skipped the prerequisite, because only a start would meet it. */
   needsStart = false;
   readonly #context: RunContext;
@@ -75,21 +75,21 @@ export class Watch {
     this.#condition = context.probes.condition(spec, { ...polling, startsAgain, run });
   }
 
-  get isLeftOut(): boolean {
+  get isSkipped(): boolean {
     return this.#context.progress.leftOut.has(this.name);
   }
 
   get isOver(): boolean {
-    return this.#end.signal.aborted || this.isLeftOut;
+    return this.#end.signal.aborted || this.isSkipped;
   }
 
   snapshot(awaited: boolean, mustStart: boolean): PrerequisiteSnapshot {
     const { name, required, after, timeout, stable } = this.prerequisite;
     const times = { watchedAt: this.watchedAt, metSince: this.#metSince, firstMetAt: this.#firstMetAt };
     const { status } = this.observation;
-    const looked = this.#seen.at !== -Infinity;
-    const waiting = { awaited, leftOut: this.isLeftOut, isCutShort: mustStart && awaited && !required };
-    return { name, required, after, timeout, stable, status, looked, ...waiting, ...times };
+    const wasChecked = this.#seen.at !== -Infinity;
+    const waiting = { awaited, isSkipped: this.isSkipped, isCutShort: mustStart && awaited && !required };
+    return { name, required, after, timeout, stable, status, wasChecked, ...waiting, ...times };
   }
 
   /**
@@ -103,10 +103,15 @@ export class Watch {
     this.#context.emit({ type: 'prerequisite-watched', name: this.name });
     if (this.#early) this.#observe(this.#early.seen, this.#early.at);
     const { starts = [], actions = [] } = this.#condition;
-    if (starts.length + actions.length === 0 && unproved === undefined) watch();
+    const needsNoStart = starts.length + actions.length === 0 && unproved === undefined;
+    if (needsNoStart) {
+      watch();
+      return;
+    }
+
     // Begin the checks only after systemd has queued the start, so that an earlier failure of the unit does not count
     // as `broken`.
-    else this.#start(unproved, isAwaited, signal).then(watch).catch(ignoreAbort(signal));
+    this.#start(unproved, isAwaited, signal).then(watch).catch(ignoreAbort(signal));
   }
 
   /** This may come before `begin`. Until then no result is reported, and no time limit runs. */
@@ -204,7 +209,7 @@ export class Watch {
     const { status, reason, hint, missingCarrier } = this.observation;
     const { observation: last, at } = this.#reported;
     const now = this.#context.ports.clock.now();
-    if (this.hushed || (status === last.status && reason === last.reason && hint === last.hint)) return;
+    if (this.isMuted || (status === last.status && reason === last.reason && hint === last.hint)) return;
     const isDetail = status === 'met' && last.status === 'met' && missingCarrier === last.missingCarrier;
     if (isDetail && now - at < detailsEvery) return;
     this.#reported = { observation: this.observation, at: now };
@@ -232,7 +237,7 @@ export class Watch {
    * enough, or slow checks would repeat endlessly.
    */
   needsRefresh(since: Milliseconds): boolean {
-    if (this.isLeftOut || this.observation.status !== 'met') return false;
+    if (this.isSkipped || this.observation.status !== 'met') return false;
     if (this.#condition.catchUp && this.#caughtUpAt < since) return true;
     return this.#isOld() && this.#seen.at < since;
   }

@@ -70,15 +70,16 @@ export class Watchlist {
     const { ports, config } = this.#context;
     const snapshots = () => Array.from(this.#watches, ([name, watch]) => watch.snapshot(awaited.has(name), mustStart));
     const decideNow = () => decideWait(snapshots(), ports.clock.now(), deadlineAt, config.onUnmet);
-    for (const watch of this.#where(({ name, hushed }) => hushed && awaited.has(name))) {
-      watch.hushed = false;
+    for (const watch of this.#where(({ name, isMuted }) => isMuted && awaited.has(name))) {
+      watch.isMuted = false;
       watch.reportObservation();
     }
 
     this.#moving.clear();
     let decision = decideNow();
     const all = [...this.#watches.values()];
-    if (this.#beginDue(all, decision.statuses).length > 0) {
+    const begun = this.#beginDue(all, decision.statuses);
+    if (begun.length > 0) {
       const before = decision.statuses;
       decision = decideNow();
       // A prerequisite's timeout may have passed since the first `decideNow` call. Mark those whose status has changed,
@@ -89,8 +90,8 @@ export class Watchlist {
 
     const { verdict, statuses } = decision;
     this.#isWaiting = verdict.is === 'waiting';
-    this.#wait =
-      this.#isWaiting && !isAnyLost(all, statuses) ? openWait(all, awaited, deadlineAt, statuses) : undefined;
+    const canCache = this.#isWaiting && !isAnyLost(all, statuses);
+    this.#wait = canCache ? openWait(all, awaited, deadlineAt, statuses) : undefined;
     this.#report(all, statuses);
     return decision;
   }
@@ -147,7 +148,7 @@ export class Watchlist {
   #report(watches: readonly Watch[], statuses: WaitStatuses): void {
     for (const watch of watches) {
       const status = statuses.get(watch.name);
-      if (!watch.hushed && !watch.isOver) watch.reportStatus(status);
+      if (!watch.isMuted && !watch.isOver) watch.reportStatus(status);
       // A `waiting` or `settling` prerequisite changes its status when its time is up, even without a new check result.
       // So evaluate it again at the next decision.
       if (status && 'until' in status) this.#moving.add(watch);
@@ -173,7 +174,7 @@ export class Watchlist {
    * the `awaited` ones, which later services need and muster continues to watch.
    */
   async lookOnce(awaited: ReadonlySet<string>, skipReason: string): Promise<string[]> {
-    const others = this.#where(watch => !awaited.has(watch.name) && !watch.isLeftOut);
+    const others = this.#where(watch => !awaited.has(watch.name) && !watch.isSkipped);
     Watch.end(others);
     // Delay these checks by one turn of the event loop, so that the services are started and verified first.
     const turn = this.#context.ports.clock.sleep(0, this.#context.stop.signal);
@@ -183,7 +184,7 @@ export class Watchlist {
 
   /** Stops reporting changes of these prerequisites until muster waits for them again. Their checks continue. */
   hush(names: ReadonlySet<string>): void {
-    for (const [name, watch] of this.#watches) watch.hushed ||= names.has(name);
+    for (const [name, watch] of this.#watches) watch.isMuted ||= names.has(name);
     this.#wait = undefined;
   }
 
@@ -194,15 +195,15 @@ export class Watchlist {
     const others = this.#where(watch => !names.has(watch.name) && !watch.isOver);
     Watch.end(others);
     const reason = 'not waited for, because the service that requires it is already running';
-    for (const { name, hushed, reportedStatus } of others) {
-      if (!hushed && isOpen(reportedStatus)) this.#context.emit({ type: 'prerequisite-skipped', name, reason });
+    for (const { name, isMuted, reportedStatus } of others) {
+      if (!isMuted && isOpen(reportedStatus)) this.#context.emit({ type: 'prerequisite-skipped', name, reason });
     }
   }
 
   /** Obeys `muster skip`, unless the prerequisite is unknown, left out already, or met at this moment. */
   skip(name: string, by: string): void {
     const watch = this.#watches.get(name);
-    if (watch?.isLeftOut === false && watch.reportedStatus !== 'holds')
+    if (watch?.isSkipped === false && watch.reportedStatus !== 'holds')
       watch.leaveOut({ reason: `muster skip was run by ${by}`, by });
   }
 
@@ -239,8 +240,8 @@ export class Watchlist {
 }
 
 /**
- * Before that, asking for a resource would only cost processes and use up the `timeout`. It stays true while systemd
- * restarts pacemaker, because nothing would begin the check afterwards.
+ * A check of a resource before the cluster has started would only cost processes and use up the `timeout`. This stays
+ * true while systemd restarts pacemaker, because nothing would begin the check afterwards.
  */
 function hasClusterStarted(context: RunContext): boolean {
   return stackOf(context) === 'running' || context.progress.handled.has(managerOf(context.config));

@@ -95,7 +95,9 @@ function socketsOn(port: number, table: string): Socket[] {
     .split('\n')
     .filter(line => line.includes(local))
     .map(line => line.trim().split(/\s+/));
-  return rows.flatMap(row => (row[1]?.endsWith(local) === true ? [{ state: row[3] ?? '', inode: row[9] ?? '' }] : []));
+  return rows
+    .filter(([, localAddress]) => localAddress?.endsWith(local))
+    .map(row => ({ state: row[3] ?? '', inode: row[9] ?? '' }));
 }
 
 /**

@@ -14,7 +14,7 @@ function standing(name: string, more: Partial<PrerequisiteSnapshot> = {}): Prere
     timeout: undefined,
     stable: 0,
     watchedAt: 0,
-    looked: more.watchedAt !== undefined || !('watchedAt' in more),
+    wasChecked: more.watchedAt !== undefined || !('watchedAt' in more),
     metSince: status === 'met' ? 0 : undefined,
     firstMetAt: more.metSince ?? (status === 'met' ? 0 : undefined),
     ...more,
@@ -27,7 +27,7 @@ const verdictOf = (standings: readonly PrerequisiteSnapshot[], now: number, onUn
   decideWait(standings, now, deadline, onUnmet).verdict;
 
 describe('broken while others were never looked at', () => {
-  const unseen = { status: 'unknown', looked: false } as const;
+  const unseen = { status: 'unknown', wasChecked: false } as const;
   const later = 1000;
   const verdict = (others: readonly PrerequisiteSnapshot[], now: number, onUnmet: 'first' | 'all' = 'first') =>
     decideWait([standing('bad', { status: 'broken' }), ...others], now, 60_000, onUnmet).verdict;
@@ -41,9 +41,9 @@ describe('broken while others were never looked at', () => {
   });
 
   test.each<[string, Partial<PrerequisiteSnapshot>]>([
-    ['one whose turn has not come', { watchedAt: undefined, after: ['bad'], status: 'unknown', looked: false }],
+    ['one whose turn has not come', { watchedAt: undefined, after: ['bad'], status: 'unknown', wasChecked: false }],
     ['an optional one', { ...unseen, required: false }],
-    ['one that is left out', { ...unseen, leftOut: true }],
+    ['one that is left out', { ...unseen, isSkipped: true }],
     ['one that was looked at and waits', {}],
   ])('does not wait for %s', (_, other) => {
     expect(verdict([standing('a', other)], later)).toEqual({ is: 'broken', names: ['bad'] });

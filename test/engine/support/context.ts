@@ -35,7 +35,7 @@ export function contextOf({ clock, systemd, ...changes }: Changes = {}): RunCont
     stop: new Stop(),
     unitStates: createUnitStates(ports.systemd, wakeup, finished),
     wakeup,
-    orders: new Orders({ wakeup, emit, finished }),
+    adminRequests: new Orders({ wakeup, emit, finished }),
     progress: new Progress(),
     beganAt: ports.clock.wallTime(),
     finished,

@@ -139,9 +139,9 @@ export async function play(schedule: Schedule): Promise<Played> {
         },
       ],
       ...(schedule.without ? { without: { names: schedule.without, by: 'root' } } : {}),
-      onBegin: (stop, orders) => {
+      onBegin: (stop, adminRequests) => {
         world.stop = stop;
-        world.orders = orders;
+        world.adminRequests = adminRequests;
       },
       ...(schedule.findings ? { findings: () => schedule.findings?.(world) ?? Promise.resolve([]) } : {}),
     }),

@@ -36,7 +36,7 @@ export interface World {
   /** A diagnosis gets no answer from any tool. */
   toolsHang: boolean;
   /** The run sets this when it begins. */
-  orders: Orders | undefined;
+  adminRequests: Orders | undefined;
   /** Answers attrd_updater and crm_attribute. */
   takesAttributes: Ports['commands']['run'] | undefined;
 }
@@ -89,7 +89,7 @@ export function createWorld(options: WorldOptions): World {
     stop: undefined,
     journal: 'a line of its log',
     toolsHang: false,
-    orders: undefined,
+    adminRequests: undefined,
     takesAttributes: undefined,
   };
   host.commands.answer(['dpkg-query', '--status', 'pacemaker'], { stdout: 'Status: install ok installed\n' });

@@ -77,12 +77,12 @@ src/engine/wait.ts:
   test: test/engine/wait/waiting.test.ts
   no-fresh-look:
     means: corosync is started on the word of a poll that is a minute old
-    code: '!(await this.watchlist.refresh(wokenAt, awaited)) &&'
-    becomes: ''
+    code: await this.watchlist.refresh(wokenAt, awaited); if (hasRechecked || context.
+    becomes: false; if (context.
   refresh-not-judged-again:
     means: what the fresh look found is not heard, because nobody judges again
-    code: '!(await this.watchlist.refresh(wokenAt, awaited)) &&'
-    becomes: (await this.watchlist.refresh(wokenAt, awaited), true) &&
+    code: hasRechecked || context.
+    becomes: context.
   blocked-beyond-deadline:
     test: test/engine/gate/gate.test.ts
     means: a job that is queued ahead of pacemaker for ever holds the run for ever
@@ -115,8 +115,8 @@ src/engine/wait.ts:
   own-wait-without-fresh-look:
     test: test/engine/wait/requires.test.ts
     means: a service is started on the word of an old poll
-    code: (await this.watchlist.refresh(wokenAt, awaited)) ||
-    becomes: ''
+    code: await this.watchlist.refresh(wokenAt, awaited); if (hasRechecked || adminRequests.
+    becomes: false; if (adminRequests.
   waits-on-after-failure:
     test: test/engine/wait/requires.test.ts
     means: the verdict on a dead pacemaker waits for what pcsd requires
@@ -281,7 +281,7 @@ src/engine/decide-wait.ts:
   left-out-holds-back:
     test: test/engine/wait/left-out.test.ts
     means: what an administrator left out is waited for all the same
-    code: "if (snapshot.leftOut === true) return { is: 'skipped' };"
+    code: "if (snapshot.isSkipped === true) return { is: 'skipped' };"
     becomes: ''
   stable-wakes-at-limit:
     means: what has settled is noticed only at its timeout
@@ -597,8 +597,8 @@ src/engine/watch.ts:
   watched-before-started:
     test: test/engine/prompting.test.ts
     means: the failure of yesterday ends the wait for a unit that muster has just asked for
-    code: else this.#start(
-    becomes: else watch(), this.#start(
+    code: this.#start(
+    becomes: watch(), this.#start(
 src/engine/watchlist.ts:
   test: test/engine/watchlist.test.ts
   after-ignored:
