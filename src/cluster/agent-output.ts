@@ -10,14 +10,14 @@ export const agentLogCommand = [
 ];
 
 /** Each group is a part of a log line of Pacemaker that holds the output of an agent. */
-const forms = [
+const outputPatterns = [
   /(?<operation>\S+)@(?<node>\S+) output \[ (?<text>.*)/,
   // Pacemaker wrote this form before 2.1.3.
   /(?<nodeAndOperation>\S+):\d+ \[ (?<text>.*)/,
   /(?<fenceAgent>\S+)\[\d+\] stderr: \[ (?<text>.*)/,
 ];
 
-interface Place {
+interface LocalNodeStatus {
   readonly view: CrmView;
   /** The name of this node. Its journal has nothing of the agents on its peers. */
   readonly node: string;
@@ -26,7 +26,7 @@ interface Place {
 /** Returns the failures, with the last line that their agent printed added to a bare reason. */
 export async function askAgentOutput(
   failures: readonly Failure[],
-  { view, node }: Place,
+  { view, node }: LocalNodeStatus,
   { commands, files }: LogPorts,
   signal: AbortSignal,
 ): Promise<readonly Failure[]> {
@@ -35,21 +35,23 @@ export async function askAgentOutput(
 
   const argv = [...agentLogCommand, ...(await fromOwnUsers(pacemaker, files))];
   const { stdout } = await commands.run(argv, { timeout: 2000, signal, maxOutput: 4 * 1024 * 1024 });
-  const outputs = linesOf(stdout).flatMap(outputIn);
+  const outputs = linesOf(stdout).flatMap(parseOutputLine);
   return failures.map(failure => {
-    const words = isWanted(failure) ? lastLineOf(outputs.filter(output => isOf(failure, output, view))) : undefined;
-    return words === undefined ? failure : { ...failure, reason: `${failure.reason}; ${logLeads.agent}${words}` };
+    const lastLine = isWanted(failure)
+      ? findLastLine(outputs.filter(output => belongsTo(failure, output, view)))
+      : undefined;
+    return lastLine === undefined ? failure : { ...failure, reason: `${failure.reason}; ${logLeads.agent}${lastLine}` };
   });
 }
 
 type Output = Readonly<Partial<Record<string, string>>>;
 
-function outputIn(line: string): Output[] {
+function parseOutputLine(line: string): Output[] {
   if (!line.includes(' [ ')) return [];
-  return forms.map(form => form.exec(line)?.groups).filter(groups => groups !== undefined);
+  return outputPatterns.map(pattern => pattern.exec(line)?.groups).filter(groups => groups !== undefined);
 }
 
-function isOf({ operation, node, resource }: Failure, output: Output, { resources }: CrmView): boolean {
+function belongsTo({ operation, node, resource }: Failure, output: Output, { resources }: CrmView): boolean {
   if (output['operation'] !== undefined) return output['operation'] === operation && output['node'] === node;
   if (output['fenceAgent'] === undefined) return output['nodeAndOperation'] === `${node}-${operation}`;
   return resources.some(
@@ -58,7 +60,7 @@ function isOf({ operation, node, resource }: Failure, output: Output, { resource
 }
 
 /** Pacemaker 2 logs all lines of an agent in one, with `\n` between them. */
-function lastLineOf(outputs: readonly Output[]): string | undefined {
+function findLastLine(outputs: readonly Output[]): string | undefined {
   const lines = outputs.flatMap(({ text = '' }) => text.replace(/ ?\]\s*$/, '').split(String.raw`\n`));
   return lines.map(line => line.trim()).findLast(line => line !== '');
 }

@@ -9,9 +9,9 @@ export interface Element {
 }
 
 /** Returns all elements in the order of the text, or undefined if the text holds no CIB. */
-export function cibElements(text: string): Element[] | undefined {
+export function cibElements(xml: string): Element[] | undefined {
   const parser = new XMLParser({ preserveOrder: true, ignoreAttributes: false, attributeNamePrefix: '' });
-  const document = elementsOf(parser.parse(text));
+  const document = toElements(parser.parse(xml));
   return document.some(({ name }) => name === 'cib') ? document.flatMap(elementsWithin) : undefined;
 }
 
@@ -19,16 +19,16 @@ export function cibElements(text: string): Element[] | undefined {
  * Converts the output of XMLParser into `Element` objects. XMLParser puts an element's children under its tag name, and
  * its attributes under `:@`.
  */
-function elementsOf(parsed: unknown): Element[] {
+function toElements(parsed: unknown): Element[] {
   if (!Array.isArray(parsed)) return [];
   return parsed.map(({ ':@': attributes, ...element }: { ':@'?: Record<string, string> }) => {
     const [name = '', content] = Object.entries<unknown>(element)[0] ?? [];
-    return { name, children: elementsOf(content), get: attribute => attributes?.[attribute] ?? '' };
+    return { name, children: toElements(content), get: attribute => attributes?.[attribute] ?? '' };
   });
 }
 
-export function elementsWithin(one: Element): Element[] {
-  return [one, ...one.children.flatMap(elementsWithin)];
+export function elementsWithin(root: Element): Element[] {
+  return [root, ...root.children.flatMap(elementsWithin)];
 }
 
 export function named(elements: readonly Element[], ...names: readonly string[]): Element[] {
@@ -43,17 +43,17 @@ export function pairs(sets: readonly Element[]): Map<string, string> {
 export const resourceElements = ['primitive', 'group', 'clone', 'master', 'bundle'];
 
 /** Returns Pacemaker's cluster-wide options, such as `stonith-enabled`, as a map from name to value. */
-export function optionsOf(all: readonly Element[]): Map<string, string> {
-  return pairs(named(all, 'cluster_property_set').toSorted(byWeight));
+export function optionsOf(elements: readonly Element[]): Map<string, string> {
+  return pairs(named(elements, 'cluster_property_set').toSorted(compareByPrecedence));
 }
 
 /**
  * Sorts the sets of cluster properties so that the one Pacemaker prefers comes last and overrides the others. It
  * prefers `cib-bootstrap-options`, then the highest score.
  */
-function byWeight(one: Element, other: Element): number {
-  const isOwn = (set: Element) => Number(set.get('id') === 'cib-bootstrap-options');
-  return isOwn(one) - isOwn(other) || scoreOf(one.get('score')) - scoreOf(other.get('score'));
+function compareByPrecedence(first: Element, second: Element): number {
+  const isBootstrap = (set: Element) => Number(set.get('id') === 'cib-bootstrap-options');
+  return isBootstrap(first) - isBootstrap(second) || scoreOf(first.get('score')) - scoreOf(second.get('score'));
 }
 
 /** The highest score of Pacemaker, which makes a constraint mandatory. */

@@ -36,49 +36,49 @@ export interface Cib {
   readonly nodes: readonly string[];
 }
 
-const largest = 64 * 1024 * 1024;
+const maxCibBytes = 64 * 1024 * 1024;
 
 /**
  * Returns the CIB, or undefined if this node has none yet. Throws if the file is not XML or cannot be read, which needs
  * root or hacluster.
  */
 export async function readCib(files: Pick<Files, 'read'>): Promise<Cib | undefined> {
-  const text = await files.read(cibPath, largest);
+  const text = await files.read(cibPath, maxCibBytes);
   if (text === undefined) return undefined;
-  if (text.length >= largest) throw new Error(`${cibPath} is larger than 64 MiB`);
-  const all = cibElements(text);
-  if (all === undefined) throw new Error(`${cibPath} holds no CIB`);
+  if (text.length >= maxCibBytes) throw new Error(`${cibPath} is larger than 64 MiB`);
+  const elements = cibElements(text);
+  if (elements === undefined) throw new Error(`${cibPath} holds no CIB`);
 
-  const templates = new Map(named(all, 'template').map(each => [each.get('id'), each]));
-  const inClones = named(all, 'clone', 'master', 'bundle').flatMap(elementsWithin);
-  const cloned = new Set(inClones.map(each => each.get('id')));
-  const bundled = new Set(named(all, 'bundle').flatMap(primitivesIn));
-  const isOffByDefault = isStopped(named(all, 'rsc_defaults')[0]) ?? false;
-  const tops = named(all, 'resources').flatMap(({ children }) => children);
-  const disabled = new Set(tops.flatMap(top => disabledIn(top, isOffByDefault)));
+  const templates = new Map(named(elements, 'template').map(element => [element.get('id'), element]));
+  const inClones = named(elements, 'clone', 'master', 'bundle').flatMap(elementsWithin);
+  const cloned = new Set(inClones.map(element => element.get('id')));
+  const bundled = new Set(named(elements, 'bundle').flatMap(listPrimitiveIds));
+  const isOffByDefault = isStopped(named(elements, 'rsc_defaults')[0]) ?? false;
+  const tops = named(elements, 'resources').flatMap(({ children }) => children);
+  const disabled = new Set(tops.flatMap(top => listDisabledIds(top, isOffByDefault)));
 
-  const primitives = named(all, 'primitive').map((own): Resource => {
+  const primitives = named(elements, 'primitive').map((primitive): Resource => {
     // A resource may refer to a `<template>` in the CIB, which supplies the agent and parameters that the resource
     // leaves out.
-    const template = templates.get(own.get('template')) ?? own;
-    const get = (name: string) => own.get(name) || template.get(name);
+    const template = templates.get(primitive.get('template')) ?? primitive;
+    const get = (name: string) => primitive.get(name) || template.get(name);
     const agent = ['class', 'provider', 'type'].map(get).filter(Boolean).join(':');
-    const parameters = pairs(named([...template.children, ...own.children], 'instance_attributes'));
+    const parameters = pairs(named([...template.children, ...primitive.children], 'instance_attributes'));
     return {
       id: get('id'),
       agent,
       parameters,
-      isCloned: cloned.has(own.get('id')),
-      isDisabled: disabled.has(own.get('id')),
-      ...(bundled.has(own.get('id')) && { isInBundle: true }),
+      isCloned: cloned.has(primitive.get('id')),
+      isDisabled: disabled.has(primitive.get('id')),
+      ...(bundled.has(primitive.get('id')) && { isInBundle: true }),
     };
   });
 
   return {
-    options: optionsOf(all),
-    resources: [...primitives, ...named(all, 'bundle').flatMap(containersOf)],
-    startsBefore: startOrderOf(all),
-    nodes: named(all, 'node').flatMap(node => (node.get('type') === 'remote' ? [] : node.get('uname'))),
+    options: optionsOf(elements),
+    resources: [...primitives, ...named(elements, 'bundle').flatMap(listBundleContainers)],
+    startsBefore: extractStartOrder(elements),
+    nodes: named(elements, 'node').flatMap(node => (node.get('type') === 'remote' ? [] : node.get('uname'))),
   };
 }
 
@@ -86,12 +86,12 @@ export async function readCib(files: Pick<Files, 'read'>): Promise<Cib | undefin
  * A bundle is Pacemaker's way to run a service in containers. This represents the bundle as an ordinary resource with
  * the agent `ocf:heartbeat:docker` or `ocf:heartbeat:podman`. Its parameters are the folders that it takes from the host.
  */
-function containersOf(bundle: Element): Resource[] {
+function listBundleContainers(bundle: Element): Resource[] {
   const agents = named(bundle.children, 'docker', 'podman').map(({ name }) => `ocf:heartbeat:${name}`);
   const isDisabled = isStopped(bundle) ?? false;
   const mappings = named(elementsWithin(bundle), 'storage-mapping');
   const parameters = new Map(
-    mappings.map(each => [each.get('id'), each.get('source-dir') || each.get('source-dir-root')]),
+    mappings.map(element => [element.get('id'), element.get('source-dir') || element.get('source-dir-root')]),
   );
   return agents.map(agent => ({
     id: bundle.get('id'),
@@ -110,25 +110,27 @@ function isStopped(element: Element | undefined): boolean | undefined {
 }
 
 /** Returns the ids of the disabled primitives in a resource. `isInherited` is true if its parent is disabled. */
-function disabledIn(resource: Element, isInherited: boolean): string[] {
+function listDisabledIds(resource: Element, isInherited: boolean): string[] {
   const isOff = isStopped(resource) ?? isInherited;
   if (resource.name === 'primitive') return isOff ? [resource.get('id')] : [];
 
   const members = named(resource.children, ...resourceElements);
-  const first = members.findIndex(member => disabledIn(member, isOff).length > 0);
+  const first = members.findIndex(member => listDisabledIds(member, isOff).length > 0);
   if (first < 0) return [];
   // The members of a group that follow a stopped one cannot run either.
   return resource.name === 'group'
-    ? members.slice(first).flatMap(primitivesIn)
-    : members.flatMap(member => disabledIn(member, isOff));
+    ? members.slice(first).flatMap(listPrimitiveIds)
+    : members.flatMap(member => listDisabledIds(member, isOff));
 }
 
-function primitivesIn(resource: Element): string[] {
-  return named(elementsWithin(resource), 'primitive').map(each => each.get('id'));
+function listPrimitiveIds(resource: Element): string[] {
+  return named(elementsWithin(resource), 'primitive').map(element => element.get('id'));
 }
 
-function startOrderOf(all: readonly Element[]): Cib['startsBefore'] {
-  const byId = new Map(named(all, ...resourceElements).map(each => [each.get('id'), primitivesIn(each)]));
+function extractStartOrder(elements: readonly Element[]): Cib['startsBefore'] {
+  const byId = new Map(
+    named(elements, ...resourceElements).map(element => [element.get('id'), listPrimitiveIds(element)]),
+  );
   const order = new Map<string, string[]>();
   const add = (first: string, then: string) => {
     // If an order constraint names groups, it links the last member of the earlier group to the first member of the
@@ -136,15 +138,15 @@ function startOrderOf(all: readonly Element[]): Cib['startsBefore'] {
     const [from, to] = [byId.get(first)?.at(-1), byId.get(then)?.[0]];
     if (from !== undefined && to !== undefined) order.set(from, [...(order.get(from) ?? []), to]);
   };
-  const addInTurn = (ids: readonly string[]) => ids.slice(1).forEach((id, place) => add(ids[place] ?? '', id));
+  const addSequence = (ids: readonly string[]) => ids.slice(1).forEach((id, place) => add(ids[place] ?? '', id));
 
-  for (const group of named(all, 'group')) addInTurn(primitivesIn(group));
-  for (const constraint of named(all, 'rsc_order')) {
+  for (const group of named(elements, 'group')) addSequence(listPrimitiveIds(group));
+  for (const constraint of named(elements, 'rsc_order')) {
     add(constraint.get('first'), constraint.get('then'));
     let earlier: readonly string[] = [];
     for (const set of named(constraint.children, 'resource_set')) {
       const ids = set.children.map(reference => reference.get('id'));
-      if (pacemakerFlag(set.get('sequential')) !== false) addInTurn(ids);
+      if (pacemakerFlag(set.get('sequential')) !== false) addSequence(ids);
       for (const first of earlier) for (const then of ids) add(first, then);
       earlier = ids;
     }
@@ -155,7 +157,7 @@ function startOrderOf(all: readonly Element[]): Cib['startsBefore'] {
 /**
  * The time units of Pacemaker, in milliseconds. Pacemaker reads only a unit's first letters, so `2minutes` is valid.
  */
-const units: readonly (readonly [RegExp, Milliseconds])[] = [
+const timeUnits: readonly (readonly [RegExp, Milliseconds])[] = [
   [/^(?:s|$)/i, 1000],
   [/^ms/i, 1],
   [/^us/i, 0.001],
@@ -175,7 +177,7 @@ export function pacemakerTime(text: string): Milliseconds | undefined {
     return (((days * 24 + hours) * 60 + minutes) * 60 + seconds) * 1000;
   }
   const [, number, unit = ''] = /^\s*(\d+)[\d.]*\s*(.*)$/.exec(text) ?? [];
-  const length = units.find(([form]) => form.test(unit))?.[1];
+  const length = timeUnits.find(([form]) => form.test(unit))?.[1];
   return number === undefined || length === undefined ? undefined : Number(number) * length;
 }
 

@@ -65,39 +65,39 @@ interface Side {
 }
 type Pair = readonly [Side, Side];
 
-export function constraintsOf(all: readonly Element[]): Constraints {
-  const membersOf = tagsAndTemplates(all);
+export function constraintsOf(cibElements: readonly Element[]): Constraints {
+  const expandId = createIdExpander(cibElements);
   const byResource = <Fact>(facts: readonly (readonly [string, Fact])[]) => {
-    const each = facts.flatMap(([id, fact]) => membersOf(id).map(member => ({ member, fact })));
+    const entries = facts.flatMap(([id, fact]) => expandId(id).map(member => ({ member, fact })));
     return new Map(
-      [...Map.groupBy(each, ({ member }) => member)].map(([id, own]) => [id, own.map(({ fact }) => fact)]),
+      [...Map.groupBy(entries, ({ member }) => member)].map(([id, own]) => [id, own.map(({ fact }) => fact)]),
     );
   };
-  const demands = (each: readonly Pair[], needsSameNode: boolean) =>
-    each.flatMap(([dependent, primary]) => {
+  const toDependencies = (related: readonly Pair[], needsSameNode: boolean) =>
+    related.flatMap(([dependent, primary]) => {
       // A constraint on a resource's promoted role only restricts its promotion. The resource can still start, so this
       // is no dependency.
       if (dependent.role === 'promoted') return [];
-      const needs = primary.ids.flatMap(membersOf).map(on => ({ on, role: primary.role, needsSameNode }));
+      const needs = primary.ids.flatMap(expandId).map(on => ({ on, role: primary.role, needsSameNode }));
       return dependent.ids.flatMap(id => needs.map(need => [id, need] as const));
     });
 
-  const colocations = named(all, 'rsc_colocation');
-  const together = colocations.filter(one => scoreOf(one.get('score')) >= infinity);
-  const byNode = together.filter(one => one.get('node-attribute') === '');
-  const byAttribute = together.filter(one => !byNode.includes(one));
-  const apart = colocations.filter(one => scoreOf(one.get('score')) <= -infinity).flatMap(rivalPairs);
+  const colocations = named(cibElements, 'rsc_colocation');
+  const together = colocations.filter(colocation => scoreOf(colocation.get('score')) >= infinity);
+  const byNode = together.filter(colocation => colocation.get('node-attribute') === '');
+  const byAttribute = together.filter(colocation => !byNode.includes(colocation));
+  const apart = colocations.filter(colocation => scoreOf(colocation.get('score')) <= -infinity).flatMap(rivalPairs);
   return {
     dependencies: byResource([
-      ...demands(named(all, 'group').flatMap(groupPairs), true),
-      ...demands(byNode.flatMap(colocationPairs), true),
-      ...demands(byAttribute.flatMap(colocationPairs), false),
-      ...demands(named(all, 'rsc_order').filter(isMandatory).flatMap(orderPairs), false),
+      ...toDependencies(named(cibElements, 'group').flatMap(groupPairs), true),
+      ...toDependencies(byNode.flatMap(colocationPairs), true),
+      ...toDependencies(byAttribute.flatMap(colocationPairs), false),
+      ...toDependencies(named(cibElements, 'rsc_order').filter(isMandatory).flatMap(orderPairs), false),
     ]),
-    startsAfter: byResource(demands(named(all, 'rsc_order').flatMap(orderPairs), false)),
-    rivals: byResource(demands(apart, true).map(([id, { on }]) => [id, on] as const)),
-    locations: byResource(named(all, 'rsc_location').flatMap(locationsIn)),
-    tickets: byResource(named(all, 'rsc_ticket').flatMap(ticketsIn)),
+    startsAfter: byResource(toDependencies(named(cibElements, 'rsc_order').flatMap(orderPairs), false)),
+    rivals: byResource(toDependencies(apart, true).map(([id, { on }]) => [id, on] as const)),
+    locations: byResource(named(cibElements, 'rsc_location').flatMap(parseLocations)),
+    tickets: byResource(named(cibElements, 'rsc_ticket').flatMap(parseTickets)),
   };
 }
 
@@ -105,8 +105,8 @@ export function constraintsOf(all: readonly Element[]): Constraints {
  * Returns a function that expands the id of a tag or template into the ids of its resources, because a constraint may
  * name either.
  */
-function tagsAndTemplates(all: readonly Element[]): (id: string) => readonly string[] {
-  const idsOf = (elements: readonly Element[]) => elements.map(each => each.get('id'));
+function createIdExpander(all: readonly Element[]): (id: string) => readonly string[] {
+  const idsOf = (elements: readonly Element[]) => elements.map(element => element.get('id'));
   const tags = new Map(named(all, 'tag').map(tag => [tag.get('id'), idsOf(tag.children)]));
   const users = Map.groupBy(named(all, 'primitive'), primitive => primitive.get('template'));
   return id => tags.get(id) ?? (users.has(id) ? idsOf(users.get(id) ?? []) : [id]);
@@ -118,7 +118,7 @@ const side = (id: string, role: ResourceRole = 'any'): Side => ({ ids: [id], rol
  * Pairs each resource or resource set of a sequence with the one before it, on which it depends. `[a, b, c]` becomes
  * `[b, a]` and `[c, b]`.
  */
-function inTurn<One extends Side>(sides: readonly One[]): (readonly [One, One])[] {
+function pairWithPrevious<Item extends Side>(sides: readonly Item[]): (readonly [Item, Item])[] {
   return sides.flatMap((earlier, place) => {
     const later = sides[place + 1];
     return later ? [[later, earlier] as const] : [];
@@ -128,7 +128,7 @@ function inTurn<One extends Side>(sides: readonly One[]): (readonly [One, One])[
 function groupPairs(group: Element): Pair[] {
   const meta = pairs(named(group.children, 'meta_attributes'));
   if (['ordered', 'collocated'].every(key => pacemakerFlag(meta.get(key) ?? '') === false)) return [];
-  return inTurn(named(group.children, ...resourceElements).map(member => side(member.get('id'))));
+  return pairWithPrevious(named(group.children, ...resourceElements).map(member => side(member.get('id'))));
 }
 
 interface ResourceSet extends Side {
@@ -141,7 +141,7 @@ interface ResourceSet extends Side {
  * Reads the resource sets of a constraint. A set with the action `stop` or `demote` counts as empty, because it never
  * prevents a start.
  */
-function setsOf(constraint: Element): ResourceSet[] {
+function parseResourceSets(constraint: Element): ResourceSet[] {
   return named(constraint.children, 'resource_set').map(set => {
     const references = ['stop', 'demote'].includes(set.get('action')) ? [] : named(set.children, 'resource_ref');
     return {
@@ -154,8 +154,8 @@ function setsOf(constraint: Element): ResourceSet[] {
 }
 
 function pairsInSets(constraint: Element): Pair[] {
-  const sequential = setsOf(constraint).filter(({ isSequential }) => isSequential);
-  return sequential.flatMap(({ ids, role }) => inTurn(ids.map(id => side(id, role))));
+  const sequential = parseResourceSets(constraint).filter(({ isSequential }) => isSequential);
+  return sequential.flatMap(({ ids, role }) => pairWithPrevious(ids.map(id => side(id, role))));
 }
 
 /**
@@ -163,7 +163,8 @@ function pairsInSets(constraint: Element): Pair[] {
  * within a set each member depends on the previous one.
  */
 function colocationPairs(constraint: Element): Pair[] {
-  if (constraint.get('rsc') === '') return [...pairsInSets(constraint), ...inTurn(setsOf(constraint).toReversed())];
+  if (constraint.get('rsc') === '')
+    return [...pairsInSets(constraint), ...pairWithPrevious(parseResourceSets(constraint).toReversed())];
   const sideOf = (key: string) => side(constraint.get(key), roleOf(constraint.get(`${key}-role`)));
   return [[sideOf('rsc'), sideOf('with-rsc')]];
 }
@@ -173,7 +174,7 @@ function colocationPairs(constraint: Element): Pair[] {
  * set, that applies to every two members.
  */
 function rivalPairs(constraint: Element): Pair[] {
-  const inSets = setsOf(constraint).map((set): Pair => [set, set]);
+  const inSets = parseResourceSets(constraint).map((set): Pair => [set, set]);
   return [...colocationPairs(constraint), ...inSets];
 }
 
@@ -183,7 +184,7 @@ function isMandatory(order: Element): boolean {
 }
 
 function orderPairs(order: Element): Pair[] {
-  const betweenSets = inTurn(setsOf(order)).filter(([, earlier]) => earlier.needsAll);
+  const betweenSets = pairWithPrevious(parseResourceSets(order)).filter(([, earlier]) => earlier.needsAll);
   if (order.get('first') === '') return [...pairsInSets(order), ...betweenSets];
 
   const first = order.get('first-action') || 'start';
@@ -192,12 +193,12 @@ function orderPairs(order: Element): Pair[] {
   return [[side(order.get('then')), side(order.get('first'), roleOf(first))]];
 }
 
-function namedBy(constraint: Element): string[] {
+function listResourceIds(constraint: Element): string[] {
   if (constraint.get('rsc') !== '') return [constraint.get('rsc')];
-  return setsOf(constraint).flatMap(({ ids }) => ids);
+  return parseResourceSets(constraint).flatMap(({ ids }) => ids);
 }
 
-function locationsIn(constraint: Element): (readonly [string, Location])[] {
+function parseLocations(constraint: Element): (readonly [string, Location])[] {
   const parts = elementsWithin(constraint);
   const location = {
     id: constraint.get('id'),
@@ -207,13 +208,13 @@ function locationsIn(constraint: Element): (readonly [string, Location])[] {
     hasDates: named(parts, 'date_expression').length > 0,
     ruleIds: named(parts, 'rule').map(rule => rule.get('id')),
   };
-  const ids = constraint.get('rsc-pattern') === '' ? namedBy(constraint) : [anyResource];
+  const ids = constraint.get('rsc-pattern') === '' ? listResourceIds(constraint) : [anyResource];
   return ids.map(id => [id, location]);
 }
 
-function ticketsIn(constraint: Element): (readonly [string, TicketNeed])[] {
+function parseTickets(constraint: Element): (readonly [string, TicketNeed])[] {
   const own = side(constraint.get('rsc'), roleOf(constraint.get('rsc-role')));
-  const sides = constraint.get('rsc') === '' ? setsOf(constraint) : [own];
+  const sides = constraint.get('rsc') === '' ? parseResourceSets(constraint) : [own];
   const ticket = constraint.get('ticket');
   // A ticket permits one site of a multi-site cluster to run a resource. With the default `loss-policy=stop`, a site
   // without it stops all instances, even if the constraint names only the promoted role.

@@ -31,7 +31,7 @@ interface ConfSection {
  * The most characters in a dotted section name such as `nodelist.node`, as in corosync. Without this limit, endlessly
  * nested sections would fill the memory.
  */
-const longestPath = 255;
+const maxPathLength = 255;
 
 /** Returns the sections in the order of the file. Skips comments and malformed lines, which `corosync -t` checks. */
 export function confSections(conf: string): readonly ConfSection[] {
@@ -42,7 +42,7 @@ export function confSections(conf: string): readonly ConfSection[] {
     const opened = /^([\w.-]+)[\s:]*\{/.exec(line)?.[1];
     const [, key, value = ''] = /^([\w.-]+)\s*:\s*(.*)$/.exec(line) ?? [];
     if (opened !== undefined) {
-      const path = [...open.slice(-1).map(({ path }) => path), opened].join('.').slice(0, longestPath);
+      const path = [...open.slice(-1).map(({ path }) => path), opened].join('.').slice(0, maxPathLength);
       const section = { path, values: new Map() };
       all.push(section);
       open.push(section);
@@ -81,14 +81,14 @@ export function bindNetworks(conf: string): readonly string[] {
  * The settings of corosync.conf that may differ between nodes, so muster ignores them when it compares the nodes'
  * files.
  */
-const ownKeys = ['totem.interface.bindnetaddr', 'totem.nodeid'];
+const nodeSpecificKeys = ['totem.interface.bindnetaddr', 'totem.nodeid'];
 
 /**
  * Returns the sorted names of the settings in which two copies of corosync.conf differ, such as `quorum.two_node`. It
  * omits the values, which may be secret, and `logging`, which concerns no other node.
  */
-export function differingKeys(one: string, other: string): readonly string[] {
-  const [here, there] = [lines(one), lines(other)];
+export function differingKeys(conf: string, otherConf: string): readonly string[] {
+  const [here, there] = [indexSettings(conf), indexSettings(otherConf)];
   const differing = [...here, ...there].filter(([line]) => here.has(line) !== there.has(line));
   return [...new Set(differing.map(([, name]) => name))].sort();
 }
@@ -97,12 +97,12 @@ export function differingKeys(one: string, other: string): readonly string[] {
  * Turns each setting of corosync.conf into one string, so that muster can look it up in another node's copy. Each
  * string maps to the setting's name, and includes `nodeid` or the like to distinguish repeated sections.
  */
-function lines(conf: string): ReadonlyMap<string, string> {
+function indexSettings(conf: string): ReadonlyMap<string, string> {
   const sections = confSections(conf).filter(({ path }) => !path.startsWith('logging'));
   return new Map(
     sections.flatMap(({ path, values }) => {
       const which = ['nodeid', 'linknumber', 'ringnumber', 'name'].map(key => values.get(key)).find(Boolean) ?? '';
-      const shared = [...values].filter(([key]) => !ownKeys.includes(`${path}.${key}`));
+      const shared = [...values].filter(([key]) => !nodeSpecificKeys.includes(`${path}.${key}`));
       return shared.map(([key, value]) => [[path, which, key, value].join('\0'), `${path}.${key}`] as const);
     }),
   );
@@ -127,7 +127,7 @@ export interface RingEnd {
   readonly port: number;
 }
 
-const usualPort = 5405;
+const defaultPort = 5405;
 
 /**
  * Returns the host and UDP port of a node on each ring. Without `mcastport`, corosync 3 uses 5405 plus the link number,
@@ -135,14 +135,16 @@ const usualPort = 5405;
  */
 export function ringEndsOf(node: ClusterNode, conf: string): RingEnd[] {
   const sections = confSections(conf);
-  const at = (wanted: string) => sections.filter(({ path }) => path === wanted).map(({ values }) => values);
-  const sharesPort = at('totem').some(values => values.has('rrp_mode'));
+  const getSections = (wanted: string) => sections.filter(({ path }) => path === wanted).map(({ values }) => values);
+  const sharesPort = getSections('totem').some(values => values.has('rrp_mode'));
   const portOf = (ring: number) => {
-    const own = at('totem.interface').find(one => Number(one.get('linknumber') ?? one.get('ringnumber') ?? 0) === ring);
-    return Number(own?.get('mcastport') ?? usualPort + (sharesPort ? 0 : ring));
+    const own = getSections('totem.interface').find(
+      values => Number(values.get('linknumber') ?? values.get('ringnumber') ?? 0) === ring,
+    );
+    return Number(own?.get('mcastport') ?? defaultPort + (sharesPort ? 0 : ring));
   };
 
-  const settings = at('nodelist.node').flatMap(values => [...values]);
+  const settings = getSections('nodelist.node').flatMap(values => [...values]);
   return node.addresses.map(host => {
     const [key = ''] = settings.find(([name, value]) => value === host && name.startsWith('ring')) ?? [];
     const ring = Number(/\d+/.exec(key) ?? 0);
@@ -153,11 +155,11 @@ export function ringEndsOf(node: ClusterNode, conf: string): RingEnd[] {
 export function clusterNodes(conf: string): readonly ClusterNode[] {
   const sections = confSections(conf);
   const nodes = sections.filter(({ path }) => path === 'nodelist.node');
-  if (nodes.length === 0) return members(sections);
+  if (nodes.length === 0) return parseMemberNodes(sections);
 
   return nodes.map(({ values }) => {
     const rings = [...values.keys()].filter(key => /^ring\d+_addr$/.test(key));
-    const inOrder = rings.toSorted((one, other) => Number(/\d+/.exec(one)) - Number(/\d+/.exec(other)));
+    const inOrder = rings.toSorted((first, second) => Number(/\d+/.exec(first)) - Number(/\d+/.exec(second)));
     const addresses = inOrder.map(key => values.get(key) ?? '');
     const names = [values.get('name'), values.get('ring0_addr')].filter(name => name !== undefined);
     return { name: names[0] ?? '', id: values.get('nodeid'), names, addresses };
@@ -168,7 +170,7 @@ export function clusterNodes(conf: string): readonly ClusterNode[] {
  * Reads the nodes from the `memberaddr` lines that corosync 2 allows instead of a nodelist. Every ring lists all nodes,
  * so it reads only the first ring.
  */
-function members(sections: readonly ConfSection[]): readonly ClusterNode[] {
+function parseMemberNodes(sections: readonly ConfSection[]): readonly ClusterNode[] {
   const listed = sections.slice(sections.findIndex(({ path }) => path === 'totem.interface') + 1);
   const end = listed.findIndex(({ path }) => path !== 'totem.interface.member');
   return listed

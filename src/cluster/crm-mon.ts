@@ -40,34 +40,34 @@ const primitive = mapped(
     removed: flag,
     node: list(z.object({ name: z.string() })),
   }),
-  each => ({
-    id: each.id,
+  resource => ({
+    id: resource.id,
     /** The current role, such as `Started`, `Stopped`, `Promoted`, `Unpromoted` or `Starting`. */
-    role: each.role,
-    failed: each.failed,
+    role: resource.role,
+    failed: resource.failed,
     /** True if Pacemaker will do nothing more about the resource by itself. */
-    blocked: each.blocked,
+    blocked: resource.blocked,
     /**
      * The agent, such as `ocf:pacemaker:controld`. Before 2.1, and on RHEL 8 always, crm_mon writes
      * `ocf::pacemaker:controld`.
      */
-    agent: each.resource_agent.replace('::', ':'),
+    agent: resource.resource_agent.replace('::', ':'),
     /** True if the resource, or its group, clone or bundle, has `target-role: Stopped`. */
-    disabled: each.target_role.toLowerCase() === 'stopped',
+    disabled: resource.target_role.toLowerCase() === 'stopped',
     /**
      * True if the resource's `target-role` is `Unpromoted` (`Slave` before Pacemaker 2.1), so it should run but never
      * become the primary.
      */
-    demoted: /^(unpromoted|slave)$/i.test(each.target_role),
+    demoted: /^(unpromoted|slave)$/i.test(resource.target_role),
     /** True if the resource is no longer in the configuration. */
-    removed: each.orphaned || each.removed,
-    managed: each.managed !== 'false',
+    removed: resource.orphaned || resource.removed,
+    managed: resource.managed !== 'false',
     /** The only node on which the resource may run, until that node is back from its shutdown (shutdown-lock). */
-    lockedTo: each.locked_to,
+    lockedTo: resource.locked_to,
     /** The nodes on which the resource is active. A resource that is `Starting` counts as active too. */
-    nodes: each.active ? each.node.map(({ name }) => name) : [],
+    nodes: resource.active ? resource.node.map(({ name }) => name) : [],
     /** True if the resource is being stopped. crm_mon does not say on which node. */
-    stopping: each.role === 'Stopping',
+    stopping: resource.role === 'Stopping',
   }),
 );
 
@@ -99,15 +99,15 @@ const container = element({ id: optional, resource: list(primitive), ...nested }
 type Place = Pick<ClusterResource, 'partOf' | 'replica' | 'isCloned'>;
 
 /** Lists all resources in a container, including those of the containers in it. */
-function instancesOf(whole: Container, place: Place): ClusterResource[] {
+function listInstances(whole: Container, place: Place): ClusterResource[] {
   const within = ({ id }: Container) => ({ ...place, partOf: id === undefined ? place.partOf : [...place.partOf, id] });
   const cloned = (part: Container) => ({ ...within(part), isCloned: true });
   return [
-    ...whole.clone.flatMap(part => instancesOf(part, cloned(part))),
-    ...whole.group.flatMap(part => instancesOf(part, within(part))),
-    ...whole.bundle.flatMap(part => instancesOf(part, cloned(part))),
-    ...whole.replica.flatMap(part => instancesOf(part, { ...within(part), replica: within(part).partOf.join('/') })),
-    ...whole.resource.map(each => ({ ...place, ...each })),
+    ...whole.clone.flatMap(part => listInstances(part, cloned(part))),
+    ...whole.group.flatMap(part => listInstances(part, within(part))),
+    ...whole.bundle.flatMap(part => listInstances(part, cloned(part))),
+    ...whole.replica.flatMap(part => listInstances(part, { ...within(part), replica: within(part).partOf.join('/') })),
+    ...whole.resource.map(resource => ({ ...place, ...resource })),
   ];
 }
 
@@ -178,7 +178,7 @@ const failure = mapped(
     const operation = op_key ?? id;
     const [, resource = operation, action = 'operation', interval] =
       /^(.+?)_(migrate_to|migrate_from|last_failure|[a-z-]+)_(\d+)$/.exec(operation) ?? [];
-    const given = exitreason.replace(/^none$/, '');
+    const agentReason = exitreason.replace(/^none$/, '');
     return {
       operation,
       resource: withoutNumber(resource),
@@ -186,8 +186,8 @@ const failure = mapped(
       node,
       // Before Pacemaker 2.1.3, a timed-out operation has no `exitreason`, so muster recognises it by the `status`
       // attribute.
-      reason: given || (status === 'Timed Out' ? 'it timed out' : exitstatus),
-      isBare: given === '',
+      reason: agentReason || (status === 'Timed Out' ? 'it timed out' : exitstatus),
+      isBare: agentReason === '',
       isHard: exitcode in hardErrors || /^not installed$/i.test(status),
     };
   },
@@ -211,7 +211,7 @@ const resourceHistory = z.object({
 const nodeHistory = z.object({ name: text, resource_history: list(resourceHistory) });
 type NodeHistory = z.infer<typeof nodeHistory>;
 
-function failCountsOf({ name: node, resource_history }: NodeHistory): FailCount[] {
+function listFailCounts({ name: node, resource_history }: NodeHistory): FailCount[] {
   return resource_history.flatMap(({ id, 'fail-count': count, 'migration-threshold': threshold }) => {
     if (count <= 0) return [];
     return { resource: withoutNumber(id), node, count, isAtThreshold: threshold > 0 && count >= threshold };
@@ -263,7 +263,7 @@ const document = z.object({
 const crmMon = mapped(document, whole => {
   const { summary, nodes, resources, node_attributes, node_history, failures, bans, fence_history, status } = whole;
   const [error] = status.errors.error;
-  if (nodes.node.length === 0 && error !== undefined) return unmet(withoutCluster(error));
+  if (nodes.node.length === 0 && error !== undefined) return unmet(explainMissingCluster(error));
 
   const { current_dc, cluster_options: options } = summary;
   const dc = current_dc?.present ? current_dc.name : undefined;
@@ -282,12 +282,12 @@ const crmMon = mapped(document, whole => {
     stopsAll: options['stop-all-resources'],
     nodes: nodes.node,
     /** One entry for each instance of a primitive, including those in groups, clones and bundles. */
-    resources: instancesOf(resources, { partOf: [], replica: undefined, isCloned: false }),
+    resources: listInstances(resources, { partOf: [], replica: undefined, isCloned: false }),
     /** The transient and permanent attributes of each node that is online, as `crm_mon -A` shows them. */
     attributes: new Map(node_attributes.node.map(({ name, attribute }) => [name, new Map(attribute)])),
     /** The failed operations of resources that nobody has cleaned up yet. */
     failures: failures.failure,
-    failCounts: node_history.node.flatMap(failCountsOf),
+    failCounts: node_history.node.flatMap(listFailCounts),
     /** The nodes on which a probe has found a resource unfit to run. Since Pacemaker 2.1.3, `failures` omits that. */
     withFailedProbe: node_history.node.filter(hasFailedProbe).map(({ name }) => name),
     /** The bans of resources from nodes, except those that only forbid a promotion. */
@@ -319,7 +319,7 @@ export type CrmView = Readonly<Exclude<z.infer<typeof crmMon>, CrmProblem>>;
  * Explains why crm_mon reports an error and no nodes. That happens briefly after pacemaker starts, and permanently if
  * corosync has died while pacemaker runs.
  */
-function withoutCluster(error: string): string {
+function explainMissingCluster(error: string): string {
   // With Pacemaker 2.0, crm_mon reports only a `stonith-history` error until the daemon pacemaker-fenced is up.
   if (error.includes('stonith-history')) return `the fencer of pacemaker does not answer yet (crm_mon: ${error})`;
   if (/schema|valid/i.test(error)) return `pacemaker is running, but crm_mon cannot read its configuration: ${error}`;
@@ -383,7 +383,7 @@ export function readCrmMon({ spawnError, timedOut, exitCode, stdout }: CommandRe
 }
 
 /** The XML elements of crm_mon that can repeat. The parser must return them as arrays even if only one occurs. */
-const lists = new Set([
+const repeatedElements = new Set([
   'node',
   'resource',
   ...Object.keys(nested),
@@ -402,7 +402,7 @@ const lists = new Set([
  */
 function parseXml(xml: string): unknown {
   const isArray = (name: string, _path: unknown, _leaf: boolean, isAttribute: boolean) =>
-    !isAttribute && lists.has(name);
+    !isAttribute && repeatedElements.has(name);
   const parser = new XMLParser({ ignoreAttributes: false, attributeNamePrefix: '', isArray });
   try {
     const roots = parser.parse(xml) as Record<string, unknown>;

@@ -36,8 +36,8 @@ export async function abandonedLockspace(files: Files): Promise<Obstacle | undef
 }
 
 async function mayControldRun(files: Files): Promise<boolean> {
-  const noted = await files.read('/run/dlm_controld/dlm_controld.pid').catch(logError);
-  if (noted !== undefined && (await mayBeControld(noted.trim(), files))) return true;
+  const pidFileText = await files.read('/run/dlm_controld/dlm_controld.pid').catch(logError);
+  if (pidFileText !== undefined && (await mayBeControld(pidFileText.trim(), files))) return true;
 
   const pids = ((await files.list('/proc')) ?? []).filter(name => /^\d+$/.test(name));
   // If PID 1 is invisible, /proc is mounted with hidepid and hides root's processes. muster then assumes that
@@ -66,7 +66,7 @@ export async function lockUsersBeside(resources: readonly Resource[], files: Fil
   if (lockspaces.length === 0) return [];
 
   const ofAgent = (type: string) => resources.filter(({ agent }) => agent.endsWith(`:${type}`));
-  const mounts = await clusterMounts(files);
+  const mounts = await readClusterMounts(files);
   const directories = await Promise.all(
     ofAgent('Filesystem').map(({ parameters }) => files.realPath(parameters.get('directory') ?? '/')),
   );
@@ -74,7 +74,7 @@ export async function lockUsersBeside(resources: readonly Resource[], files: Fil
   // its dlm locks. That includes bind mounts, which only newer resource agents unmount.
   const users = mounts.filter(({ path }) => !directories.includes(path)).map(({ path }) => `the mount ${path}`);
 
-  const ofMounts = await lockspacesOf(mounts, files);
+  const ofMounts = await readGfs2Lockspaces(mounts, files);
   const hasOcfs2 = mounts.some(({ type }) => type === 'ocfs2');
   const hasArray = [...ofAgent('Raid1'), ...ofAgent('mdraid')].length > 0;
 
@@ -86,7 +86,7 @@ export async function lockUsersBeside(resources: readonly Resource[], files: Fil
       (hasOcfs2 && /^[0-9A-F]{32}$/.test(name)) ||
       (hasArray && /^[0-9a-f-]{36}$/.test(name));
     const isOfLvm = name.startsWith('lvm_') && ofAgent('lvmlockd').length > 0;
-    if (isOfLvm) users.push(...(await volumesBeside(ofAgent('LVM-activate'), name.slice('lvm_'.length), files)));
+    if (isOfLvm) users.push(...(await listUnmanagedVolumes(ofAgent('LVM-activate'), name.slice('lvm_'.length), files)));
     else if (!isKnown) users.push(`the lockspace ${name}`);
   }
   return users;
@@ -100,7 +100,7 @@ interface ClusterMount {
 }
 
 /** Reads the GFS2 and OCFS2 mounts from the table that proc_pid_mountinfo(5) describes. */
-async function clusterMounts(files: Files): Promise<ClusterMount[]> {
+async function readClusterMounts(files: Files): Promise<ClusterMount[]> {
   const table = (await files.read('/proc/self/mountinfo', 16 * 1024 * 1024)) ?? '';
   const lines = table.matchAll(/^\d+ \d+ (\S+) \S+ (\S+) .* - (gfs2|ocfs2) /gm);
   return Array.from(lines, ([, device = '', path = '', type = '']) => ({
@@ -114,7 +114,7 @@ async function clusterMounts(files: Files): Promise<ClusterMount[]> {
  * Returns the lockspace names of the GFS2 file systems in `mounts`. /sys/fs/gfs2 may list more, such as one that was
  * lazily unmounted or that a container still uses.
  */
-async function lockspacesOf(mounts: readonly ClusterMount[], files: Files): Promise<string[]> {
+async function readGfs2Lockspaces(mounts: readonly ClusterMount[], files: Files): Promise<string[]> {
   const names: string[] = [];
   for (const table of (await files.list('/sys/fs/gfs2')) ?? []) {
     const id = (await files.read(`/sys/fs/gfs2/${table}/id`))?.trim();
@@ -127,7 +127,7 @@ async function lockspacesOf(mounts: readonly ClusterMount[], files: Files): Prom
  * Lists the active logical volumes of a volume group that no LVM-activate resource manages. They keep lvmlockd's agent
  * from stopping the group's lockspace.
  */
-async function volumesBeside(activators: readonly Resource[], group: string, files: Files): Promise<string[]> {
+async function listUnmanagedVolumes(activators: readonly Resource[], group: string, files: Files): Promise<string[]> {
   const ofGroup = activators.filter(({ parameters }) => parameters.get('vgname') === group);
   const isOfResource = (volume: string) =>
     ofGroup.some(({ parameters }) => (parameters.get('lvname') || volume) === volume);

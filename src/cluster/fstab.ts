@@ -43,7 +43,7 @@ export function deviceOf(source: string): string | undefined {
 
 /** Escapes a file system label as udev does for its links under /dev/disk: `my data` becomes `my\x20data`. */
 export function nameByUdev(label: string): string {
-  const escape = (sign: string) => `\\x${sign.charCodeAt(0).toString(16).padStart(2, '0')}`;
+  const escape = (character: string) => `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`;
   return label.replaceAll(/[^\w#+\-.:=@\u0080-\u{10FFFF}]/gu, escape);
 }
 
@@ -67,7 +67,7 @@ export function serversOf({ source, type }: Pick<Mount, 'source' | 'type'>): Ser
   // (Ceph). Gluster also allows `host:volume`.
   const before = /^(.+?):\//.exec(source)?.[1] ?? (type.endsWith('glusterfs') ? source.replace(/:[^:]*$/, '') : '');
   const words = [...before.matchAll(/\[([\dA-Fa-f:.]+)\]|([\w.-]+)(?:@\w+)?/g)].map(
-    ([, six, name]) => six ?? name ?? '',
+    ([, ipv6, name]) => ipv6 ?? name ?? '',
   );
   const hosts = words.filter(word => !/^\d+$/.test(word));
 

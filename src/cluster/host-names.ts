@@ -3,11 +3,11 @@ import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import type { Network } from '../ports.ts';
 
-/** Returns the addresses that `hosts`, the text of /etc/hosts, lists for a name. Letter case does not matter. */
-export function addressesInHosts(name: string, hosts: string): string[] {
+/** Returns the addresses that `hostsFileText`, the text of /etc/hosts, lists for a name. Letter case does not matter. */
+export function addressesInHosts(name: string, hostsFileText: string): string[] {
   const wanted = name.toLowerCase();
   // For speed with a long /etc/hosts, only the lines that contain the name are split into fields.
-  const lines = hosts
+  const lines = hostsFileText
     .toLowerCase()
     .split('\n')
     .filter(line => line.includes(wanted));
@@ -16,12 +16,12 @@ export function addressesInHosts(name: string, hosts: string): string[] {
 }
 
 /** Returns `host` itself if it is an address, or else its addresses in /etc/hosts, in canonical form. */
-export function knownAddresses(host: string, hosts: string): string[] {
+export function knownAddresses(host: string, hostsFileText: string): string[] {
   // Drop the interface suffix of an IPv6 address, such as the `%2` in `fe80::1%2`, because interface numbers may change
   // with the next boot.
   const literal = canonicalAddress(host.replace(/%.*/, ''));
   if (literal !== undefined) return [literal];
-  return addressesInHosts(host, hosts).flatMap(address => canonicalAddress(address) ?? []);
+  return addressesInHosts(host, hostsFileText).flatMap(address => canonicalAddress(address) ?? []);
 }
 
 const resolveTimeout: Milliseconds = 5000;
@@ -31,11 +31,11 @@ const resolveTimeout: Milliseconds = 5000;
  */
 export async function resolvedAddresses(
   host: string,
-  hosts: string,
+  hostsFileText: string,
   network: Pick<Network, 'resolve'>,
   signal: AbortSignal,
 ): Promise<string[]> {
-  const known = knownAddresses(host, hosts);
+  const known = knownAddresses(host, hostsFileText);
   if (known.length > 0) return known;
   const answer = await network.resolve({ name: host, type: undefined, server: undefined }, resolveTimeout, signal);
   return 'answers' in answer ? answer.answers.flatMap(address => canonicalAddress(address) ?? []) : [];

@@ -23,7 +23,7 @@ const sessionFolder = '/sys/class/iscsi_session';
 
 /** Lists the iSCSI sessions of the kernel. Throws if the list cannot be read. */
 export async function iscsiSessions(files: Pick<Files, 'list' | 'read'>): Promise<IscsiSession[]> {
-  const sessionOf = async (name: string): Promise<IscsiSession> => {
+  const readSession = async (name: string): Promise<IscsiSession> => {
     // A sysfs file of a session that cannot be read counts as empty. The session may not have logged in yet, or may
     // just have ended.
     const read = async (file: string) =>
@@ -37,7 +37,7 @@ export async function iscsiSessions(files: Pick<Files, 'list' | 'read'>): Promis
     };
   };
 
-  return Promise.all(((await files.list(sessionFolder)) ?? []).toSorted().map(sessionOf));
+  return Promise.all(((await files.list(sessionFolder)) ?? []).toSorted().map(readSession));
 }
 
 /**
@@ -45,12 +45,13 @@ export async function iscsiSessions(files: Pick<Files, 'list' | 'read'>): Promis
  * often LUN 0, has no `block` folder and does not count.
  */
 async function showsDisk(session: string, files: Pick<Files, 'list'>): Promise<boolean> {
-  const below = async (folder: string, form: RegExp): Promise<string[]> => {
+  const listMatching = async (folder: string, form: RegExp): Promise<string[]> => {
     const names = (await files.list(folder).catch(logError)) ?? [];
     return names.filter(name => form.test(name)).map(name => `${folder}/${name}`);
   };
-  for (const target of await below(`${sessionFolder}/${session}/device`, /^target/))
-    for (const lun of await below(target, /^\d+:/)) if ((await below(lun, /^block$/)).length > 0) return true;
+  for (const target of await listMatching(`${sessionFolder}/${session}/device`, /^target/))
+    for (const lun of await listMatching(target, /^\d+:/))
+      if ((await listMatching(lun, /^block$/)).length > 0) return true;
   return false;
 }
 
@@ -79,7 +80,7 @@ export async function iscsiRecords(files: Pick<Files, 'list' | 'read' | 'type'>)
   const targets: IscsiTarget[] = [];
   for (const folder of recordFolders) {
     for (const name of ((await files.list(folder)) ?? []).toSorted()) {
-      targets.push({ name, ...(await automaticPortals(`${folder}/${name}`, files)) });
+      targets.push({ name, ...(await readAutomaticPortals(`${folder}/${name}`, files)) });
     }
   }
   return targets;
@@ -89,7 +90,7 @@ export async function iscsiRecords(files: Pick<Files, 'list' | 'read' | 'type'>)
  * Returns the hosts of a target's portals that have automatic login. open-iscsi stores a portal as a folder
  * `ADDRESS,PORT,GROUP` with one file per interface, or as one file `ADDRESS,PORT`.
  */
-async function automaticPortals(
+async function readAutomaticPortals(
   target: string,
   files: Pick<Files, 'list' | 'read' | 'type'>,
 ): Promise<Omit<IscsiTarget, 'name'>> {

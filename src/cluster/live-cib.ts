@@ -75,24 +75,24 @@ export function readLiveCib(text: string): LiveCib | undefined {
 
   const resources = named(all, ...resourceElements);
   const nodes = named(all, 'node_state');
-  const operations = nodes.flatMap(operationsOn);
+  const operations = nodes.flatMap(listOperations);
   const starts = operations.filter(({ result }) => result.get('operation') === 'start');
   const times = starts.map(({ resource, result }) => [resource, 1000 * Number(result.get('last-rc-change'))] as const);
 
   return {
     ...constraintsOf(all),
     options: optionsOf(all),
-    meta: new Map(resources.map(each => [each.get('id'), pairs(named(each.children, 'meta_attributes'))])),
-    withUtilization: valuesOf('id', resources.filter(hasUtilization)),
-    heldTickets: valuesOf('id', named(all, 'ticket_state').filter(isHeld)),
-    permanentAttributes: valuesOf('name', named(named(all, 'nodes').flatMap(elementsWithin), 'nvpair')),
+    meta: new Map(resources.map(element => [element.get('id'), pairs(named(element.children, 'meta_attributes'))])),
+    withUtilization: collectAttribute('id', resources.filter(hasUtilization)),
+    heldTickets: collectAttribute('id', named(all, 'ticket_state').filter(isHeld)),
+    permanentAttributes: collectAttribute('name', named(named(all, 'nodes').flatMap(elementsWithin), 'nvpair')),
     measuredAttributes: new Map(resources.flatMap(attributeMeasuredBy)),
-    inStandbyUntilReboot: valuesOf('uname', nodes.filter(hasTransientStandby)),
+    inStandbyUntilReboot: collectAttribute('uname', nodes.filter(hasTransientStandby)),
     failedProbes: operations.flatMap(asFailedProbe),
     failedStarts: operations.flatMap(asFailedStart),
-    lockedTo: new Map(nodes.flatMap(locksOn)),
-    startedAt: new Map(times.toSorted(([, one], [, other]) => one - other)),
-    withHistory: valuesOf('uname', nodes.filter(hasHistory)),
+    lockedTo: new Map(nodes.flatMap(listShutdownLocks)),
+    startedAt: new Map(times.toSorted(([, first], [, second]) => first - second)),
+    withHistory: collectAttribute('uname', nodes.filter(hasHistory)),
   };
 }
 
@@ -105,8 +105,8 @@ export async function isDcIdle(dc: string, { commands }: Tools, signal: AbortSig
   return /\bS_IDLE\b/.test(stdout);
 }
 
-function valuesOf(attribute: string, elements: readonly Element[]): Set<string> {
-  return new Set(elements.map(each => each.get(attribute)));
+function collectAttribute(attribute: string, elements: readonly Element[]): Set<string> {
+  return new Set(elements.map(element => element.get(attribute)));
 }
 
 function attributeMeasuredBy(resource: Element): [attribute: string, resource: string][] {
@@ -130,11 +130,11 @@ function isHeld(ticket: Element): boolean {
 }
 
 function hasTransientStandby({ children }: Element): boolean {
-  const sets = named(children, 'transient_attributes').flatMap(each => each.children);
+  const sets = named(children, 'transient_attributes').flatMap(element => element.children);
   return pacemakerFlag(pairs(sets).get('standby') ?? '') === true;
 }
 
-function locksOn(state: Element): [resource: string, node: string][] {
+function listShutdownLocks(state: Element): [resource: string, node: string][] {
   const locked = named(elementsWithin(state), 'lrm_resource').filter(
     history => Number(history.get('shutdown-lock')) > 0,
   );
@@ -147,7 +147,7 @@ interface Operation {
   readonly result: Element;
 }
 
-function operationsOn(state: Element): Operation[] {
+function listOperations(state: Element): Operation[] {
   return named(elementsWithin(state), 'lrm_resource').flatMap(history =>
     history.children.map(result => ({ node: state.get('uname'), resource: withoutNumber(history.get('id')), result })),
   );
@@ -164,7 +164,7 @@ function asFailedStart(operation: Operation): LiveCib['failedStarts'] {
 function asFailedProbe({ node, resource, result }: Operation): Failure[] {
   const error = hardErrors[result.get('rc-code')];
   if (error === undefined || result.get('operation') !== 'monitor' || result.get('interval') !== '0') return [];
-  const given = result.get('exit-reason');
+  const agentReason = result.get('exit-reason');
   const failure = { operation: `${resource}_monitor_0`, resource, action: 'probe', node };
-  return [{ ...failure, reason: given || error, isBare: given === '', isHard: true }];
+  return [{ ...failure, reason: agentReason || error, isBare: agentReason === '', isHard: true }];
 }

@@ -36,7 +36,7 @@ async function corosyncLogFile(files: Pick<Files, 'read'>): Promise<string | und
   return logging?.get('to_syslog') === 'no' && path?.startsWith('/') ? path : undefined;
 }
 
-interface OwnFile {
+interface DaemonLogFile {
   readonly path: string | typeof corosyncLogFile;
   /**
    * Matches the relevant lines of a daemon's own log file. Its capture group is the message as the journal would show
@@ -50,7 +50,7 @@ interface OwnFile {
  * Lists the log file and line format of each daemon that may log the reason for its exit there instead of in the
  * journal.
  */
-const ownFiles: Readonly<Record<string, OwnFile>> = {
+const daemonLogFiles: Readonly<Record<string, DaemonLogFile>> = {
   // A line of corosync's log file reads `Dec 21 09:14:03 [412] n1 corosync error [MAIN ] parse error`. corosync 3 adds
   // fractions of a second to the time.
   [corosync]: { path: corosyncLogFile, form: /^\w{3} +\d+ [\d:]{8}\S* \[\d+\] \S+ corosync *\w+ +(\[.*)$/, isSince },
@@ -70,7 +70,7 @@ const ownFiles: Readonly<Record<string, OwnFile>> = {
 };
 
 /** Identifies one run of a systemd unit, from its start to its end, so that muster reads only that run's log. */
-interface Invocation {
+interface UnitInvocation {
   readonly unit: string;
   /** systemd's invocation id, or an empty string if it is unknown. */
   readonly id: string;
@@ -96,7 +96,10 @@ interface Invocation {
  * Picks from a unit's systemd properties what muster needs to find the log of its last run, such as invocation id and
  * PID.
  */
-export function invocationOf({ name, invocationId, activeState, service }: UnitDetails, bootId?: string): Invocation {
+export function invocationOf(
+  { name, invocationId, activeState, service }: UnitDetails,
+  bootId?: string,
+): UnitInvocation {
   return {
     unit: name,
     id: invocationId,
@@ -108,7 +111,7 @@ export function invocationOf({ name, invocationId, activeState, service }: UnitD
 }
 
 /** muster reads a log up to this many times, because the journal of a busy node can be a second late. */
-const mostReadings = 10;
+const maxReads = 10;
 
 /**
  * Reads the log of a unit that has just ended, and retries because the last lines may reach the journal late. It avoids
@@ -116,17 +119,18 @@ const mostReadings = 10;
  */
 export async function lastLog(
   ports: LogPorts & Pick<Ports, 'clock'>,
-  invocation: Invocation,
+  invocation: UnitInvocation,
   signal: AbortSignal,
 ): Promise<string[]> {
   let log: string[] = [];
-  for (let reading = 1; reading <= mostReadings; reading++) {
+  for (let reading = 1; reading <= maxReads; reading++) {
     const began = ports.clock.now();
     const { lines, isWhole } = await readLog(ports, invocation, signal);
     log = lines;
 
-    const isBehind = !log.some(line => systemdEnds.test(line));
-    const mayGrow = invocation.unit in known ? mayYetSpeak(invocation.unit, log) : invocation.hasFailed && isBehind;
+    const isBehind = !log.some(line => systemdEndLine.test(line));
+    const mayGrow =
+      invocation.unit in exitReasonParsers ? mayYetSpeak(invocation.unit, log) : invocation.hasFailed && isBehind;
     // If the journal cannot be read, waiting does not help.
     if (!isWhole || !mayGrow) break;
 
@@ -145,7 +149,7 @@ export async function lastLog(
  */
 export async function readLog(
   ports: LogPorts,
-  { unit, id, bootId, pid, user, since }: Invocation,
+  { unit, id, bootId, pid, user, since }: UnitInvocation,
   signal: AbortSignal,
   { timeout, lines } = { timeout: 5000, lines: 10 },
 ): Promise<{ readonly lines: string[]; readonly isWhole: boolean }> {
@@ -172,7 +176,7 @@ export async function readLog(
 
   const isWhole = inJournal.exitCode === 0;
   const journal = isWhole ? linesOf(inJournal.stdout) : [];
-  const more = inFile.filter(line => !journal.some(each => each.trim() === line));
+  const more = inFile.filter(line => !journal.some(entry => entry.trim() === line));
   return { lines: [...journal, ...more], isWhole };
 }
 
@@ -183,10 +187,10 @@ export async function linesInOwnFile(
   since: Date,
   options: CommandOptions,
 ): Promise<string[]> {
-  const file = ownFiles[unit];
+  const file = daemonLogFiles[unit];
   const path = typeof file?.path === 'function' ? await file.path(files) : file?.path;
   if (file === undefined || path === undefined) return [];
-  const lines = linesOf(await endOfFile(path, commands, options)).slice(-50);
+  const lines = linesOf(await readTail(path, commands, options)).slice(-50);
   return lines.filter(line => file.isSince(line, since)).flatMap(line => file.form.exec(line)?.[1] ?? []);
 }
 
@@ -196,7 +200,7 @@ const endBytes = 64 * 1024;
  * Another user may own the folder of a log, so this uses dd, which unlike tail can refuse a link and does not wait at a
  * FIFO. Programs do the reading, because they can be killed if the disk hangs.
  */
-async function endOfFile(path: string, commands: LogPorts['commands'], options: CommandOptions): Promise<string> {
+async function readTail(path: string, commands: LogPorts['commands'], options: CommandOptions): Promise<string> {
   const size = await commands.run(['stat', '--format=%s', path], options);
   if (size.exitCode !== 0) return '';
   const part = [`skip=${Math.max(0, Number(size.stdout) - endBytes)}`, `bs=${endBytes}`, 'count=1'];
@@ -257,13 +261,13 @@ export function linesOf(text: string): string[] {
  * administrator a search through the logs.
  */
 export function ownWords(unit: string, log: readonly string[]): string | undefined {
-  const ofDaemon = known[unit];
-  return ofDaemon ? ofDaemon(log) : lastOwnLine(log);
+  const parse = exitReasonParsers[unit];
+  return parse ? parse(log) : findLastProgramLine(log);
 }
 
 /** Returns all that `ownWords` may take from a log, whichever unit has written it. */
 export function quotableWords(log: readonly string[]): string[] {
-  return [...Object.values(known), lastOwnLine].flatMap(read => read(log) ?? []);
+  return [...Object.values(exitReasonParsers), findLastProgramLine].flatMap(read => read(log) ?? []);
 }
 
 /** A quotation from a log begins with one of these, so that muster can keep it from other users. */
@@ -273,13 +277,13 @@ export const logLeads = {
   corosync: 'corosync logged: ',
 } as const;
 
-const longestLine = 160;
+const maxLineLength = 160;
 
 /** Returns the last line that the programs of a unit logged before systemd reported its failure. */
-function lastOwnLine(log: readonly string[]): string | undefined {
-  if (!log.some(line => systemdFails.test(line))) return undefined;
-  const line = log.findLast(each => !systemdSays.test(each));
-  return line && redactFileText(line.trim()).slice(0, longestLine);
+function findLastProgramLine(log: readonly string[]): string | undefined {
+  if (!log.some(line => systemdFailureLine.test(line))) return undefined;
+  const line = log.findLast(entry => !systemdLine.test(entry));
+  return line && redactFileText(line.trim()).slice(0, maxLineLength);
 }
 
 /**
@@ -295,11 +299,11 @@ export async function askLastWords(
   const read = async () => {
     const bootId = (await ports.files.read('/proc/sys/kernel/random/boot_id'))?.trim();
     const log = await lastLog(ports, { ...invocationOf(unit, bootId), hasFailed: true }, reading.signal);
-    return ownWords(unit.id, log) ?? lastOwnLine(log);
+    return ownWords(unit.id, log) ?? findLastProgramLine(log);
   };
 
-  const words = await within(read(), 1000, ports.clock, signal).catch(logError);
-  return words === timedOut || words === undefined ? undefined : redactFileText(words);
+  const reason = await within(read(), 1000, ports.clock, signal).catch(logError);
+  return reason === timedOut || reason === undefined ? undefined : redactFileText(reason);
 }
 
 /**
@@ -307,7 +311,7 @@ export async function askLastWords(
  * gives no reason. pacemaker gives one only with exit status 100, for which systemd logs no `Main process exited` line.
  */
 export function mayYetSpeak(unit: string, log: readonly string[]): boolean {
-  if (known[unit] === undefined || ownWords(unit, log) !== undefined) return false;
+  if (exitReasonParsers[unit] === undefined || ownWords(unit, log) !== undefined) return false;
   const hasNone = unit === pacemaker ? /: Main process exited/ : /: Main process exited, code=(?:killed|dumped)/;
   return !log.some(line => hasNone.test(line));
 }
@@ -316,22 +320,22 @@ export function mayYetSpeak(unit: string, log: readonly string[]): boolean {
  * Matches the log lines that systemd itself writes about a unit. They begin with the unit's name, or with words such as
  * `Starting` or `Failed to start`.
  */
-const systemdSays =
+const systemdLine =
   /^(?:\S+\.(?:service|mount|socket|swap): |St(?:art|opp)(?:ing|ed) |Mounting |Failed to (?:start|mount|listen) )/;
-const systemdEnds = /^\S+\.\w+: (?:Failed with result|Deactivated|Succeeded)/;
-const systemdFails = /^\S+\.\w+: Failed with result/;
+const systemdEndLine = /^\S+\.\w+: (?:Failed with result|Deactivated|Succeeded)/;
+const systemdFailureLine = /^\S+\.\w+: Failed with result/;
 const pcsdError = /\bERROR -- : ((?:Unable to|Invalid) .*)$/;
-const endsAtOnce = /ip addresses are now bound to localhost|Unable to create sockets, exiting/;
+const corosyncBindError = /ip addresses are now bound to localhost|Unable to create sockets, exiting/;
 
-const known: Readonly<Record<string, (log: readonly string[]) => string | undefined>> = {
+const exitReasonParsers: Readonly<Record<string, (log: readonly string[]) => string | undefined>> = {
   // corosync logs why it exits just before its line `exiting with status`. muster first drops systemd's lines, which
   // may lie between the two.
   [corosync]: log => {
-    const own = log.filter(line => !systemdSays.test(line));
+    const own = log.filter(line => !systemdLine.test(line));
     const exits = own.findLastIndex(line => line.includes('Corosync Cluster Engine exiting with status'));
     // If corosync cannot bind its ring address or port, it logs no `exiting with status` line, so muster looks for
     // those errors directly.
-    const last = own[exits - 1] ?? own.findLast(line => endsAtOnce.test(line)) ?? '';
+    const last = own[exits - 1] ?? own.findLast(line => corosyncBindError.test(line)) ?? '';
     const ofService = /^\s*\[SERV *\] Service engine \S+ failed to load for reason '(.*)'/.exec(last)?.[1];
     return ofService ?? /^\s*\[(?:MAIN|TOTEM) *\] (.*)$/.exec(last)?.[1]?.trim();
   },
@@ -339,7 +343,7 @@ const known: Readonly<Record<string, (log: readonly string[]) => string | undefi
   // systemd's lines about the exit.
   [qdevice]: log => {
     if (!log.some(line => line.startsWith('corosync-qdevice.service: Main process exited'))) return undefined;
-    const line = log.findLast(each => !systemdSays.test(each));
+    const line = log.findLast(entry => !systemdLine.test(entry));
     return line?.trim().replace(/\.$/, '');
   },
   // Only the log shows pacemaker's fatal exit with status 100. systemd counts that status as success, and may forget

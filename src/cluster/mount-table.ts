@@ -15,14 +15,14 @@ export interface Mounted {
  * The most bytes that muster reads from mountinfo. Hosts with many containers have thousands of mounts, each about 200
  * bytes.
  */
-const mostRead = 16 * 1024 * 1024;
+const maxBytes = 16 * 1024 * 1024;
 
 /** Lists the current mounts. If several are at the same place, the last one hides the others. */
 export async function readMountTable(files: Pick<Files, 'read'>): Promise<Mounted[]> {
   // Prefer /proc/1/mountinfo, because systemd's mounts are what counts and muster may be in another mount namespace.
   // Only root can read it, so other users get /proc/self/mountinfo.
-  const ofSystemd = await files.read('/proc/1/mountinfo', mostRead).catch(logError);
-  const table = ofSystemd ?? (await files.read('/proc/self/mountinfo', mostRead)) ?? '';
+  const ofSystemd = await files.read('/proc/1/mountinfo', maxBytes).catch(logError);
+  const table = ofSystemd ?? (await files.read('/proc/self/mountinfo', maxBytes)) ?? '';
 
   return table.split('\n').flatMap(line => {
     const [mount = '', fileSystem = ''] = line.split(' - ');

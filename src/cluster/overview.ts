@@ -41,15 +41,17 @@ export function overviewOf(view: CrmView): ClusterOverview {
   // A missing outcome of `muster up` is normal for remote nodes and bundle containers, which never publish one, so the
   // overview does not mention it.
   const remote = new Set(view.nodes.filter(({ type }) => type === 'remote').map(({ name }) => name));
-  const silent = nodes.filter(({ node, outcome }) => outcome === null && !remote.has(node));
-  const away = silent.filter(({ state }) => state === 'OFFLINE' || state === 'UNCLEAN').map(({ node }) => node);
-  const mute = silent.filter(({ node }) => !away.includes(node)).map(({ node }) => node);
+  const withoutOutcome = nodes.filter(({ node, outcome }) => outcome === null && !remote.has(node));
+  const offline = withoutOutcome
+    .filter(({ state }) => state === 'OFFLINE' || state === 'UNCLEAN')
+    .map(({ node }) => node);
+  const unpublished = withoutOutcome.filter(({ node }) => !offline.includes(node)).map(({ node }) => node);
 
   const unseen = [
     view.dc === undefined && 'this node has not found a DC, so the states may still change',
-    away.length > 0 && `${shortList(away)}: not in the cluster, so its result is gone; run there: muster status`,
-    mute.length > 0 &&
-      `there is no result of ${shortList(mute)}, because the file there lacks publish: true, or pacemaker was started without muster`,
+    offline.length > 0 && `${shortList(offline)}: not in the cluster, so its result is gone; run there: muster status`,
+    unpublished.length > 0 &&
+      `there is no result of ${shortList(unpublished)}, because the file there lacks publish: true, or pacemaker was started without muster`,
   ].filter(line => line !== false);
   return { schema: 'muster.cluster/1', dc: view.dc ?? null, nodes, unseen };
 }
@@ -63,7 +65,7 @@ function describeNode(node: CrmNode, view: CrmView): NodeOverview {
   const degraded = read(attributes.degraded);
   return {
     node: node.name,
-    state: stateOf(node, view),
+    state: getNodeState(node, view),
     outcome: read(attributes.outcome),
     degraded: degraded === null ? null : degraded === '1',
     unmet: (read(attributes.unmet) ?? '').split(',').filter(name => name !== ''),
@@ -76,7 +78,7 @@ function describeNode(node: CrmNode, view: CrmView): NodeOverview {
  * Returns the one word that describes a node in the overview. `unclean` counts only after a coordinator (DC) is
  * elected, because crm_mon calls every node unclean until then.
  */
-function stateOf(node: CrmNode, { dc, maintenanceMode }: CrmView): NodeOverview['state'] {
+function getNodeState(node: CrmNode, { dc, maintenanceMode }: CrmView): NodeOverview['state'] {
   if (node.unclean && dc !== undefined) return 'UNCLEAN';
   if (node.pending) return 'pending';
   if (!node.online) return 'OFFLINE';

@@ -80,7 +80,7 @@ export const installHints = {
  * Maps each pcs command in muster's remedies to its crmsh equivalent. If two commands begin alike, the longer one must
  * come first, because the first match wins.
  */
-const inCrmsh: Readonly<Record<string, string>> = {
+const crmshEquivalents: Readonly<Record<string, string>> = {
   [enableMember]: 'crm cluster enable',
   'pcs cluster node remove NODE --skip-offline --force': 'crm cluster remove NODE --force',
   'pcs cluster setup NAME NODE NODE': 'crm cluster init',
@@ -101,13 +101,13 @@ const inCrmsh: Readonly<Record<string, string>> = {
   'pcs stonith create NAME AGENT OPTIONS': 'crm configure primitive NAME stonith:AGENT params OPTIONS',
 };
 
-const commands = Object.keys(inCrmsh).join('|');
+const commands = Object.keys(crmshEquivalents).join('|');
 
 type NodeFiles = Pick<Files, 'type' | 'read'>;
 
 /** Replaces the commands of a text that would not work on this node. It never rejects. */
 export async function forThisNode(text: string, files: NodeFiles): Promise<string> {
-  return withOwnLogs(await inOwnTool(text, files), files).catch(logErrorAndUse(text));
+  return adaptLogCommand(await adaptToCrmsh(text, files), files).catch(logErrorAndUse(text));
 }
 
 const logFiles = [
@@ -119,7 +119,7 @@ const logFiles = [
 ];
 
 /** Names log files in the place of the journal of an earlier boot, if this node keeps its journal only in memory. */
-async function withOwnLogs(text: string, files: NodeFiles): Promise<string> {
+async function adaptLogCommand(text: string, files: NodeFiles): Promise<string> {
   if (!text.includes(seeLastBoot)) return text;
   // journald removes this file once it has moved the journal to a disk.
   const machine = (await files.read('/etc/machine-id'))?.trim() ?? '';
@@ -131,10 +131,10 @@ async function withOwnLogs(text: string, files: NodeFiles): Promise<string> {
   return text.replace('journalctl --list-boots; ', '').replaceAll(seeLastBoot, command);
 }
 
-async function inOwnTool(text: string, files: NodeFiles): Promise<string> {
+async function adaptToCrmsh(text: string, files: NodeFiles): Promise<string> {
   const known = new RegExp(commands, 'g');
   if (text.search(known) < 0 || !(await hasOnlyCrmsh(files))) return text;
-  return text.replaceAll(known, command => inCrmsh[command] ?? command);
+  return text.replaceAll(known, command => crmshEquivalents[command] ?? command);
 }
 
 /** True if crmsh is installed and pcs is not. Returns false if muster cannot check that. */
@@ -149,8 +149,8 @@ export async function hasOnlyCrmsh(files: Pick<Files, 'type'>): Promise<boolean>
 export function inBothTools(text: string): string {
   const known = new RegExp(`\`(${commands})([^\`]*)\`|(?:${commands})(?:; (?:${commands}))*`, 'g');
   return text.replaceAll(known, (found, quoted: string | undefined, rest: string) => {
-    if (quoted !== undefined) return `${found} or \`${inCrmsh[quoted] ?? ''}${rest}\``;
-    const others = found.split('; ').map(command => inCrmsh[command] ?? '');
+    if (quoted !== undefined) return `${found} or \`${crmshEquivalents[quoted] ?? ''}${rest}\``;
+    const others = found.split('; ').map(command => crmshEquivalents[command] ?? '');
     return `${found}; or with crmsh: ${others.join('; ')}`;
   });
 }

@@ -37,8 +37,9 @@ export async function askMsgwait(
   commands: Commands,
   signal: AbortSignal,
 ): Promise<Milliseconds | undefined> {
-  const ask = (disk: string) => commands.run(['sbd', '-d', disk, 'dump'], { timeout: 5000, signal, outside: true });
-  const dumps = await Promise.all(sbdDisksOf(settings).map(ask));
+  const dumpHeader = (disk: string) =>
+    commands.run(['sbd', '-d', disk, 'dump'], { timeout: 5000, signal, outside: true });
+  const dumps = await Promise.all(sbdDisksOf(settings).map(dumpHeader));
   const seconds = /^Timeout \(msgwait\)\s*: (\d+)/m.exec(dumps.map(({ stdout }) => stdout).join('\n'))?.[1];
   return seconds === undefined ? undefined : Number(seconds) * 1000;
 }

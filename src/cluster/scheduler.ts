@@ -48,6 +48,6 @@ export async function simulate(
   });
   if (result.timedOut) return { reason: `crm_simulate did not answer within ${formatDuration(timeout)}` };
   if (result.exitCode === 0) return readCrmMon(result);
-  const words = result.spawnError ?? result.stderr.trim().split('\n').at(-1);
-  return { reason: `crm_simulate has failed${words ? `: ${words}` : ''}` };
+  const message = result.spawnError ?? result.stderr.trim().split('\n').at(-1);
+  return { reason: `crm_simulate has failed${message ? `: ${message}` : ''}` };
 }

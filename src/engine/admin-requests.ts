@@ -4,7 +4,7 @@ import type { EmitRunEvent } from './event.ts';
 import type { Wakeup } from './wakeup.ts';
 
 /** A request that an administrator sends to a waiting `muster up`: skip a prerequisite, or reload muster.yaml. */
-type Order =
+type AdminRequest =
   /** The run continues without a prerequisite. `by` names the user who asked for that. */
   | { readonly is: 'skip'; readonly name: string; readonly by: string }
   /**
@@ -29,20 +29,20 @@ interface ReceivingRun {
  */
 export class Orders {
   /** The skip and reload requests that the run has not carried out yet, oldest first. */
-  readonly queue: Order[] = [];
+  readonly queue: AdminRequest[] = [];
   readonly #run: ReceivingRun;
-  #accepted: readonly Order['is'][] = ['skip', 'reload'];
+  #accepted: readonly AdminRequest['is'][] = ['skip', 'reload'];
 
   constructor(run: ReceivingRun) {
     this.#run = run;
   }
 
-  give(order: Order): void {
-    if (this.#accepted.includes(order.is)) {
-      this.queue.push(order);
+  give(request: AdminRequest): void {
+    if (this.#accepted.includes(request.is)) {
+      this.queue.push(request);
       this.#run.wakeup.poke();
-    } else if (order.is !== 'skip' && !this.#run.finished.aborted) {
-      const { reason, problems } = order.is === 'keep' ? order : tooLate;
+    } else if (request.is !== 'skip' && !this.#run.finished.aborted) {
+      const { reason, problems } = request.is === 'keep' ? request : tooLate;
       this.#run.emit({ type: 'config-kept', reason, problems });
     }
   }
@@ -53,6 +53,6 @@ export class Orders {
    */
   accept(accepted: readonly ('skip' | 'reload')[]): void {
     this.#accepted = accepted;
-    for (const order of this.queue.splice(0)) this.give(order);
+    for (const request of this.queue.splice(0)) this.give(request);
   }
 }

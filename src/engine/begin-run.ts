@@ -101,15 +101,15 @@ function skipPrerequisites({ progress, emit }: RunContext, names: readonly strin
  */
 export function createEmitter(clock: Clock, sinks: readonly EventSink[]): EmitRunEvent {
   const beganAt = clock.now();
-  const live = new Set(sinks);
+  const workingSinks = new Set(sinks);
   return body => {
     const event = { at: Math.round((clock.now() - beganAt) * 1000) / 1000, ...body };
-    for (const sink of live) {
+    for (const sink of workingSinks) {
       try {
         sink(event);
       } catch (error) {
         logError(error);
-        live.delete(sink);
+        workingSinks.delete(sink);
       }
     }
   };

@@ -26,10 +26,10 @@ import { Waits } from './wait.ts';
  * The cluster daemons. A retry stops and starts the services of muster.yaml up to the last of these, but not pcsd or
  * later services.
  */
-const daemons = [corosync, qdevice, pacemaker, pacemakerRemote];
+const stackDaemons = [corosync, qdevice, pacemaker, pacemakerRemote];
 
 /** The steps of one attempt: wait, start and verify. */
-type AttemptSteps = (waits: Waits) => Promise<Ending>;
+type AttemptSteps = (waiter: Waits) => Promise<Ending>;
 
 /**
  * Checks that this node may start at all, and then runs `steps` until the cluster works or `stack.attempts` is used up.
@@ -38,8 +38,8 @@ type AttemptSteps = (waits: Waits) => Promise<Ending>;
 export async function runStackAttempts(activeRun: ActiveRun, steps: AttemptSteps): Promise<Ending> {
   const { context, queue } = activeRun;
   try {
-    const hopeless = await untilAborted(preflight(context), context.stop.signal);
-    if (hopeless) return hopeless;
+    const preflightEnding = await untilAborted(preflight(context), context.stop.signal);
+    if (preflightEnding) return preflightEnding;
 
     queue.begin();
     const held = await untilAborted(heldByGuard(context), context.stop.signal);
@@ -55,15 +55,15 @@ async function retryWhileStackFails({ context, diagnostics, queue }: ActiveRun, 
   const { config, stop } = context;
   const { attempts, onFailure } = config.stack;
   const units = unitsOf(config);
-  const stack = units.slice(0, units.findLastIndex(unit => daemons.includes(unit)) + 1);
-  for (let number = 1; ; number += 1) {
+  const stack = units.slice(0, units.findLastIndex(unit => stackDaemons.includes(unit)) + 1);
+  for (let attempt = 1; ; attempt += 1) {
     const ending = await runAttempt(context, queue, steps);
     if (!hasOwnStackFailed(context, stack, ending)) return ending;
 
-    const objection = number < attempts ? await objectionToRetry(context, ending) : undefined;
-    const isLast = number >= attempts || objection !== undefined;
-    const count = describeAttempt(number, attempts);
-    const giveUp = (note = ''): Ending => ({ ...ending, reason: clauses(ending.reason, count, note, objection) });
+    const objection = attempt < attempts ? await findObjectionToRetry(context, ending) : undefined;
+    const isLast = attempt >= attempts || objection !== undefined;
+    const attemptNote = describeAttempt(attempt, attempts);
+    const giveUp = (note = ''): Ending => ({ ...ending, reason: clauses(ending.reason, attemptNote, note, objection) });
     if (isLast) {
       // Begin to diagnose the failure now, because muster may stop corosync and pacemaker next.
       void diagnostics.diagnose(ending);
@@ -78,18 +78,18 @@ async function retryWhileStackFails({ context, diagnostics, queue }: ActiveRun, 
     if (isLast || wouldReset) return giveUp(stopped ? 'the stack was stopped' : '');
 
     stop.signal.throwIfAborted();
-    prepareRetry(context, queue, { attempt: number + 1, reason: ending.reason, hasStoppedStack: stopped === true });
+    prepareRetry(context, queue, { attempt: attempt + 1, reason: ending.reason, hasStoppedStack: stopped === true });
   }
 }
 
 async function runAttempt(context: RunContext, queue: BootQueue, steps: AttemptSteps): Promise<Ending> {
   using stopRequests = new StopOrders(context, queue.bootWait);
-  const waits = new Waits(context, queue, stopRequests);
+  const waiter = new Waits(context, queue, stopRequests);
   try {
-    const ending = await steps(waits);
+    const ending = await steps(waiter);
     return await stopRequests.explain(ending);
   } finally {
-    waits.watchlist.abandon();
+    waiter.watchlist.abandon();
   }
 }
 
@@ -103,8 +103,8 @@ function hasOwnStackFailed(context: RunContext, stack: readonly string[], { outc
   return stack.every(unit => progress.attempts.has(unit) || !isUp(unitStates.get(unit)));
 }
 
-function describeAttempt(number: number, attempts: number): string {
-  return attempts === 1 ? '' : `attempt ${number} of ${attempts} of the stack`;
+function describeAttempt(attempt: number, attempts: number): string {
+  return attempts === 1 ? '' : `attempt ${attempt} of ${attempts} of the stack`;
 }
 
 interface Retry {
@@ -138,15 +138,15 @@ async function preflight(context: RunContext): Promise<Ending | undefined> {
   // query, which costs 10 ms and many D-Bus signals. It would also forget that pacemaker ended with exit status 100.
   if (!context.dryRun) ports.systemd.expectStarts(units);
   const reading = Promise.all(units.map(unit => ports.systemd.unit(unit)));
-  const [read] = await Promise.all([reading, unitStates.follow([gateUnit, ...units])]);
-  for (const facts of read) progress.facts.set(facts.name, facts);
+  const [allFacts] = await Promise.all([reading, unitStates.follow([gateUnit, ...units])]);
+  for (const facts of allFacts) progress.facts.set(facts.name, facts);
 
   if (stackOf(context) === 'running' || leavesDaemonsOut(context)) return undefined;
   const unusable = unusableService(config, progress.facts);
   if (unusable) return unusable;
 
-  const later = behindTheCluster(config.services).map(({ unit }) => unit);
-  for (const { name, conditions } of read.filter(({ name }) => !later.includes(name))) {
+  const laterUnits = behindTheCluster(config.services).map(({ unit }) => unit);
+  for (const { name, conditions } of allFacts.filter(({ name }) => !laterUnits.includes(name))) {
     // Ignore an unreadable kernel command line, because systemd still checks ConditionKernelCommandLine= when it starts
     // the unit.
     const condition = await unmetKernelCondition({ conditions }, ports.files).catch(logError);
@@ -157,7 +157,7 @@ async function preflight(context: RunContext): Promise<Ending | undefined> {
 }
 
 /** Returns why restarting corosync and pacemaker is pointless, or undefined if it may help. */
-async function objectionToRetry({ probes, stop }: RunContext, { hopeless }: Ending): Promise<string | undefined> {
+async function findObjectionToRetry({ probes, stop }: RunContext, { hopeless }: Ending): Promise<string | undefined> {
   if (hopeless) return 'not started again: another attempt would not help';
   if (!(await probes.waitsForAll(stop.signal))) return undefined;
   return 'not started again: without quorum it only waits for its peers (wait_for_all, which two_node implies)';

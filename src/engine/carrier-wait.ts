@@ -9,7 +9,7 @@ import type { Ports } from '../ports.ts';
 import type { RunContext } from './context.ts';
 import type { Watchlist } from './watchlist.ts';
 
-const longestWait: Milliseconds = 15_000;
+const maxWaitMs: Milliseconds = 15_000;
 
 export class CarrierWait {
   readonly #context: RunContext;
@@ -28,7 +28,7 @@ export class CarrierWait {
    */
   delay(deadlineAt: Milliseconds): Promise<void> | undefined {
     const { ports, emit, wakeup, stop } = this.#context;
-    const reason = this.#missingCarrier();
+    const reason = this.#describeMissingCarrier();
     if (reason !== undefined && this.#endsAt === undefined) return this.#begin();
 
     const endsAt = Math.min(this.#endsAt ?? 0, deadlineAt);
@@ -46,7 +46,7 @@ export class CarrierWait {
 
   async #begin(): Promise<void> {
     try {
-      this.#endsAt = await recordEnd(this.#context.ports);
+      this.#endsAt = await readOrRecordEndTime(this.#context.ports);
     } catch (error) {
       // Without the record each invocation would wait anew, so none does.
       logError(error);
@@ -55,7 +55,7 @@ export class CarrierWait {
   }
 
   /** The check of corosync.conf follows the interfaces anyway, so this answer costs no further query. */
-  #missingCarrier(): string | undefined {
+  #describeMissingCarrier(): string | undefined {
     const { config, progress, dryRun } = this.#context;
     const check = config.prerequisites.find(({ spec }) => spec.kind === 'corosync-config');
     if (!check || dryRun || progress.leftOut.has(check.name)) return undefined;
@@ -64,8 +64,8 @@ export class CarrierWait {
 }
 
 /** Returns the time at which the wait ends. The first run that waits sets it for the whole boot. */
-async function recordEnd(ports: Ports): Promise<Milliseconds> {
-  const latest = ports.clock.now() + longestWait;
+async function readOrRecordEndTime(ports: Ports): Promise<Milliseconds> {
+  const latest = ports.clock.now() + maxWaitMs;
   const path = await pathInThisBoot('carrier-wait', ports);
   const recorded = await ports.files.read(path);
   if (recorded !== undefined) return Math.min(latest, Number(recorded) || 0);

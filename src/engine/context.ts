@@ -24,7 +24,7 @@ export interface RunSettings {
    */
   config: Config;
   readonly ports: Ports;
-  readonly examiner: Examiner;
+  readonly examiner: RunAdvisor;
   /** Returns the text that tells the other nodes how long this boot has waited, if it took several runs. */
   readonly describeWait?: (state: RunState) => string | undefined;
   readonly identity: Identity;
@@ -53,9 +53,9 @@ export interface RunSettings {
  * Finds out at the end of a run why the cluster does not work. Its answers change only the messages, never the run's
  * outcome.
  */
-interface Examiner {
+interface RunAdvisor {
   /** Finds out why corosync or pacemaker did not come up. Rejects only on abort. */
-  diagnose(ports: Ports, question: Question, signal: AbortSignal): Promise<Diagnosed>;
+  diagnose(ports: Ports, question: Question, signal: AbortSignal): Promise<DiagnosisWithRepair>;
   /** Finds problems that keep the cluster from working although its services are running. Never rejects. */
   findObstacles(
     running: Running,
@@ -67,7 +67,7 @@ interface Examiner {
   findEvidence?(config: Config, hasProblem: boolean, ports: Ports): Promise<readonly Finding[]>;
 }
 
-type Diagnosed = { readonly diagnosis: Diagnosis; readonly repair: Repair | undefined };
+type DiagnosisWithRepair = { readonly diagnosis: Diagnosis; readonly repair: Repair | undefined };
 
 export interface RunContext extends RunSettings {
   readonly probes: Probes;
@@ -172,15 +172,15 @@ export type StackState = 'down' | 'starting' | 'corosync-alone' | 'running';
 
 export function stackOf(context: RunContext): StackState {
   const { config, unitStates } = context;
-  const stateOf = (unit: string) => (unitsOf(config).includes(unit) ? unitStates.get(unit) : undefined);
-  const manager = stateOf(managerOf(config));
+  const getState = (unit: string) => (unitsOf(config).includes(unit) ? unitStates.get(unit) : undefined);
+  const manager = getState(managerOf(config));
   if (isUp(manager)) return 'running';
   // systemd's D-Bus signals omit the type of a job, so pacemaker's job may be a stop. A job of unknown type counts as a
   // start only once the unit is activating.
   const isQueued = manager?.job?.type === 'start' && !isGateShut(context);
   const isActivating = manager?.job && manager.activeState === 'activating';
   if (isQueued || isActivating) return 'starting';
-  return isUp(stateOf(corosync)) ? 'corosync-alone' : 'down';
+  return isUp(getState(corosync)) ? 'corosync-alone' : 'down';
 }
 
 /** True while muster-gate.service has a job. The boot's start jobs of the daemons then wait for muster. */

@@ -61,7 +61,7 @@ export interface WaitDecision {
  * muster waits up to this long for the first check of every required prerequisite before it fails. So it can report all
  * broken ones together.
  */
-const firstChecksWithin: Milliseconds = 2000;
+const firstChecksGraceMs: Milliseconds = 2000;
 
 export const isOpen = (is?: WaitStatus['is']): boolean => is === 'pending' || is === 'waiting' || is === 'settling';
 export const isGivenUp = (is?: WaitStatus['is']): boolean => is === 'broken' || is === 'late';
@@ -69,34 +69,36 @@ export const isUnmet = (verdict: WaitDecision['verdict']): verdict is Unmet => i
 
 /**
  * Decides whether the wait is over. Only prerequisites that muster currently waits for count. With `onUnmet: first`,
- * one required prerequisite that is broken or late ends the wait. With `all`, muster first waits for the others.
+ * one required prerequisite that is broken or late ends the wait. With `snapshots`, muster first waits for the others.
  */
 export function decideWait(
-  all: readonly PrerequisiteSnapshot[],
+  snapshots: readonly PrerequisiteSnapshot[],
   now: Milliseconds,
   deadlineAt: Milliseconds,
   onUnmet: 'first' | 'all',
 ): WaitDecision {
-  const names = countedNames(all);
-  const limitOf = ({ name }: PrerequisiteSnapshot) => (names.has(name) ? deadlineAt : Infinity);
-  const statuses = new Map(all.map(one => [one.name, waitStatusOf(one, now, limitOf(one))]));
-  const statusOf = ({ name }: PrerequisiteSnapshot) => statuses.get(name)?.is;
+  const names = listDelayingNames(snapshots);
+  const getDeadline = ({ name }: PrerequisiteSnapshot) => (names.has(name) ? deadlineAt : Infinity);
+  const statuses = new Map(
+    snapshots.map(snapshot => [snapshot.name, waitStatusOf(snapshot, now, getDeadline(snapshot))]),
+  );
+  const getStatus = ({ name }: PrerequisiteSnapshot) => statuses.get(name)?.is;
 
-  const counted = all.filter(({ name }) => names.has(name));
+  const counted = snapshots.filter(({ name }) => names.has(name));
   const required = counted.filter(snapshot => snapshot.required);
-  const lost = required.filter(one => isGivenUp(statusOf(one)));
-  const stuck = withoutTurn(all, lost, statuses);
-  const anyOpen = counted.some(one => isOpen(statusOf(one)) && !stuck.has(one.name));
+  const failed = required.filter(snapshot => isGivenUp(getStatus(snapshot)));
+  const unreachable = listUnreachable(snapshots, failed, statuses);
+  const isAnyAwaited = counted.some(snapshot => isOpen(getStatus(snapshot)) && !unreachable.has(snapshot.name));
 
-  const broken = lost.filter(one => statusOf(one) === 'broken');
+  const broken = failed.filter(snapshot => getStatus(snapshot) === 'broken');
   const unchecked = broken.length > 0 ? required.filter(({ isSkipped, wasChecked }) => !isSkipped && !wasChecked) : [];
-  const firstChecksUntil = Math.max(...unchecked.map(({ watchedAt = -Infinity }) => watchedAt + firstChecksWithin));
-  if (lost.length > 0 && (!anyOpen || (onUnmet === 'first' && firstChecksUntil <= now))) {
-    const culprits = culpritsOf(lost, broken).map(({ name }) => name);
+  const firstChecksUntil = Math.max(...unchecked.map(({ watchedAt = -Infinity }) => watchedAt + firstChecksGraceMs));
+  if (failed.length > 0 && (!isAnyAwaited || (onUnmet === 'first' && firstChecksUntil <= now))) {
+    const culprits = pickCulprits(failed, broken).map(({ name }) => name);
     return { verdict: { is: broken.length > 0 ? 'broken' : 'late', names: culprits }, statuses };
   }
 
-  if (!anyOpen) return { verdict: { is: 'holds' }, statuses };
+  if (!isAnyAwaited) return { verdict: { is: 'holds' }, statuses };
   const limits = Array.from(statuses.values(), status => ('until' in status ? status.until : Infinity));
   const wakeAt = Math.min(deadlineAt, firstChecksUntil > now ? firstChecksUntil : Infinity, ...limits);
   return { verdict: { is: 'waiting', wakeAt }, statuses };
@@ -106,26 +108,26 @@ export function decideWait(
  * Picks the prerequisites to blame for a failed wait: broken ones, or else late ones. One that was never checked
  * because of its `after` is blamed last.
  */
-function culpritsOf(
-  lost: readonly PrerequisiteSnapshot[],
+function pickCulprits(
+  failed: readonly PrerequisiteSnapshot[],
   broken: readonly PrerequisiteSnapshot[],
 ): readonly PrerequisiteSnapshot[] {
   if (broken.length > 0) return broken;
-  const late = lost.filter(({ watchedAt }) => watchedAt !== undefined);
+  const late = failed.filter(({ watchedAt }) => watchedAt !== undefined);
   if (late.length > 0) return late;
-  return lost;
+  return failed;
 }
 
 /**
  * Returns the names of the prerequisites that can delay the start: those that muster waits for, and recursively those
  * in their `after` lists. It ignores the `after` list of a prerequisite whose checks have already begun.
  */
-function countedNames(all: readonly PrerequisiteSnapshot[]): ReadonlySet<string> {
-  const unwatched = all.filter(({ watchedAt, isSkipped }) => watchedAt === undefined && !isSkipped);
-  const earlierOf = new Map(unwatched.map(({ name, after }) => [name, after]));
-  const names = new Set(all.filter(({ awaited }) => awaited !== false).map(({ name }) => name));
+function listDelayingNames(snapshots: readonly PrerequisiteSnapshot[]): ReadonlySet<string> {
+  const unwatched = snapshots.filter(({ watchedAt, isSkipped }) => watchedAt === undefined && !isSkipped);
+  const afterByName = new Map(unwatched.map(({ name, after }) => [name, after]));
+  const names = new Set(snapshots.filter(({ awaited }) => awaited !== false).map(({ name }) => name));
   // Iterating a Set also visits entries added in the loop, so this follows `after` lists to any depth.
-  for (const name of names) for (const earlier of earlierOf.get(name) ?? []) names.add(earlier);
+  for (const name of names) for (const earlier of afterByName.get(name) ?? []) names.add(earlier);
   return names;
 }
 
@@ -133,20 +135,20 @@ function countedNames(all: readonly PrerequisiteSnapshot[]): ReadonlySet<string>
  * Returns the required prerequisites that are broken or late, and all that can never be checked because they come
  * `after` those.
  */
-function withoutTurn(
-  all: readonly PrerequisiteSnapshot[],
-  lost: readonly PrerequisiteSnapshot[],
+function listUnreachable(
+  snapshots: readonly PrerequisiteSnapshot[],
+  failed: readonly PrerequisiteSnapshot[],
   statuses: WaitStatuses,
 ): ReadonlySet<string> {
-  const pending = all.filter(({ name }) => statuses.get(name)?.is === 'pending');
+  const pending = snapshots.filter(({ name }) => statuses.get(name)?.is === 'pending');
   const pairs = pending.flatMap(({ name, after }) => after.map(earlier => ({ earlier, name })));
   const followers = Map.groupBy(pairs, ({ earlier }) => earlier);
-  const stuck = new Set([
-    ...lost.map(({ name }) => name),
+  const unreachable = new Set([
+    ...failed.map(({ name }) => name),
     ...[...followers.keys()].filter(name => !statuses.has(name)),
   ]);
-  for (const earlier of stuck) for (const { name } of followers.get(earlier) ?? []) stuck.add(name);
-  return stuck;
+  for (const earlier of unreachable) for (const { name } of followers.get(earlier) ?? []) unreachable.add(name);
+  return unreachable;
 }
 
 /**
@@ -154,10 +156,10 @@ function withoutTurn(
  * broken or late.
  */
 export function isSettled(
-  one: Pick<PrerequisiteSnapshot, 'required'> | undefined,
+  snapshot: Pick<PrerequisiteSnapshot, 'required'> | undefined,
   status: WaitStatus | undefined,
 ): boolean {
-  return status?.is === 'holds' || status?.is === 'skipped' || (!one?.required && isGivenUp(status?.is));
+  return status?.is === 'holds' || status?.is === 'skipped' || (!snapshot?.required && isGivenUp(status?.is));
 }
 
 export function waitStatusOf(snapshot: PrerequisiteSnapshot, now: Milliseconds, deadlineAt: Milliseconds): WaitStatus {

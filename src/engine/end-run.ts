@@ -26,7 +26,7 @@ export async function endRun(activeRun: ActiveRun, startEnding: Ending): Promise
   for (const finding of ending.obstacles ?? []) context.emit({ type: 'finding', finding });
   await reportEvidence(context, startEnding);
 
-  await watchOver(context).catch(expected);
+  await watchOver(context).catch(ignoreStopOrLostBus);
   await leaveGuard(context);
   const [findings] = await Promise.all([diagnostics.findings(), publisher?.end(context, ending.outcome)]);
   return reportResult(context, mentionObstacles(ending), findings);
@@ -39,32 +39,37 @@ export async function endRun(activeRun: ActiveRun, startEnding: Ending): Promise
 async function cleanUp({ context, diagnostics, queue }: ActiveRun, ending: Ending): Promise<Ending> {
   const { outcome, reason, step } = ending;
   if (outcome === 'held' && !context.dryRun)
-    context.emit({ type: 'run-held', reason, advice: wholeAdvice(context, ending), ...(step && { step }) });
+    context.emit({ type: 'run-held', reason, advice: composeAdvice(context, ending), ...(step && { step }) });
 
-  const advising = diagnostics.diagnose(ending);
-  if (!ending.keepsCorosync) await stopLoneCorosync(context).catch(expected);
-  if (outcome === 'interrupted') return interruptedEnding(context);
+  const diagnosing = diagnostics.diagnose(ending);
+  if (!ending.keepsCorosync) await stopLoneCorosync(context).catch(ignoreStopOrLostBus);
+  if (outcome === 'interrupted') return describeInterruption(context);
 
   // If systemd did not answer, leave the boot's start jobs queued, so that systemd can still start the cluster without
   // muster.
-  if (!ending.lostSystemd) await queue.leave({ willRestart: willRestart(context, ending) }).catch(expected);
-  await startEvenIfHeld(context).catch(expected);
+  if (!ending.lostSystemd) await queue.leave({ willRestart: willRestart(context, ending) }).catch(ignoreStopOrLostBus);
+  await startEvenIfHeld(context).catch(ignoreStopOrLostBus);
 
-  const advised = { ...ending, ...(await advising) };
+  const diagnosed = { ...ending, ...(await diagnosing) };
   const lockspace = context.progress.isUntouched ? undefined : await abandonedLockspace(context.ports.files);
-  if (lockspace === undefined) return advised;
-  return { ...advised, reason: clauses(reason, lockspace.message), advice: lockspace.remedy, rerunCommand: undefined };
+  if (lockspace === undefined) return diagnosed;
+  return {
+    ...diagnosed,
+    reason: clauses(reason, lockspace.message),
+    advice: lockspace.remedy,
+    rerunCommand: undefined,
+  };
 }
 
 function reportSkippedServices(context: RunContext, ending: Ending): void {
   const { config, progress, emit } = context;
-  const cause = skipCauseOf(context, ending);
+  const cause = getSkipCause(context, ending);
   for (const unit of unitsOf(config)) {
     if (!progress.handled.has(unit)) emit({ type: 'service-skipped', unit, cause, detail: ending.reason });
   }
 }
 
-function skipCauseOf({ dryRun }: RunContext, { outcome }: Ending): SkipCause {
+function getSkipCause({ dryRun }: RunContext, { outcome }: Ending): SkipCause {
   if (dryRun) return 'dry-run';
   return outcome === 'interrupted' ? 'stopped' : 'outcome';
 }
@@ -79,7 +84,7 @@ function mentionObstacles({ obstacles = [], ...ending }: Ending): Ending {
 function reportResult(context: RunContext, ending: Ending, findings: readonly Finding[]): RunResult {
   const { outcome, reason, step, culprit } = ending;
   const exitCode = willRestart(context, ending) ? restartStatus : exitCodeOf(outcome, context.stop.cause);
-  const advice = wayOut(findings, culprit) ?? wholeAdvice(context, ending, findings);
+  const advice = wayOut(findings, culprit) ?? composeAdvice(context, ending, findings);
   const held = outcome === 'held' && culprit !== undefined ? { heldBy: culprit } : {};
   context.emit({ type: 'run-ended', outcome, exitCode, reason, advice, ...held, ...(step && { step }) });
   return { ...ending, advice, exitCode };
@@ -89,7 +94,7 @@ function reportResult(context: RunContext, ending: Ending, findings: readonly Fi
  * Returns the complete advice for the administrator, including the command to run afterwards or a note that muster
  * retries by itself.
  */
-function wholeAdvice(context: RunContext, ending: Ending, findings: readonly Finding[] = []): string {
+function composeAdvice(context: RunContext, ending: Ending, findings: readonly Finding[] = []): string {
   const { clusterNote, advice, rerunCommand, blockers = [] } = ending;
   const skipAdvice = toSkip(blockers, findings);
   if (willRestart(context, ending))
@@ -104,7 +109,7 @@ function wholeAdvice(context: RunContext, ending: Ending, findings: readonly Fin
  * Swallows the errors for a stop request and an unreachable systemd, because they must not change an outcome that is
  * already decided. Throws all others.
  */
-function expected(error: unknown): void {
+function ignoreStopOrLostBus(error: unknown): void {
   if (!(error instanceof Stopped) && !(error instanceof SystemdError)) throw error;
 }
 
@@ -115,7 +120,7 @@ function expected(error: unknown): void {
 export async function convertErrorToEnding(context: RunContext, error: unknown): Promise<Ending> {
   if (error instanceof Stopped) {
     if (error.cause === 'SIGTERM' && !context.stop.shuttingDown) await noticeShutdown(context);
-    return interruptedEnding(context);
+    return describeInterruption(context);
   }
 
   if (!(error instanceof SystemdError)) throw error;
@@ -126,13 +131,17 @@ export async function convertErrorToEnding(context: RunContext, error: unknown):
   return { outcome, culprit: 'systemd', lostSystemd: true, reason: error.message, advice };
 }
 
-function interruptedEnding({ progress, stop }: RunContext): Ending {
-  const by = stop.shuttingDown ? 'the system is shutting down' : `interrupted by ${stop.cause ?? 'nobody'}`;
-  const left = [...progress.requested].filter(unit => !progress.stopped.has(unit));
-  const started = left.filter(unit => progress.started.has(unit));
-  const starting = left.filter(unit => !progress.started.has(unit));
-  const onTheirWay = listing(stop.shuttingDown ? 'requested but not up yet:' : 'still starting:', starting);
-  const what = clauses(listing('stopped:', [...progress.stopped]), listing('already started:', started), onTheirWay);
+function describeInterruption({ progress, stop }: RunContext): Ending {
+  const cause = stop.shuttingDown ? 'the system is shutting down' : `interrupted by ${stop.cause ?? 'nobody'}`;
+  const notStopped = [...progress.requested].filter(unit => !progress.stopped.has(unit));
+  const started = notStopped.filter(unit => progress.started.has(unit));
+  const starting = notStopped.filter(unit => !progress.started.has(unit));
+  const stillStarting = listing(stop.shuttingDown ? 'requested but not up yet:' : 'still starting:', starting);
+  const summary = clauses(
+    listing('stopped:', [...progress.stopped]),
+    listing('already started:', started),
+    stillStarting,
+  );
   const advice = stop.shuttingDown ? '' : 'start again with: muster up';
-  return { outcome: 'interrupted', reason: clauses(by, what || 'nothing was started'), advice };
+  return { outcome: 'interrupted', reason: clauses(cause, summary || 'nothing was started'), advice };
 }

@@ -109,7 +109,7 @@ export function isIndispensable({ name, kind }: Blocker, findings: readonly Save
 
 /** Offers `muster skip` for the unmet prerequisites, unless the cluster would stay down for one of them anyway. */
 export function toSkip(unmet: readonly Blocker[], findings: readonly SavedFinding[]): string {
-  if (unmet.some(one => isIndispensable(one, findings))) return '';
+  if (unmet.some(prerequisite => isIndispensable(prerequisite, findings))) return '';
   const names = unmet.slice(0, mostNamed).map(({ name }) => name);
   return listing(`to start without ${names.length === 1 ? 'it' : 'them'}: muster skip`, names.map(shellQuote), ' ');
 }

@@ -117,7 +117,7 @@ export interface RunPlan {
   readonly prerequisites: readonly AnnouncedPrerequisite[];
 }
 
-type AttemptOf = { unit: string; attempt: number };
+type UnitAttempt = { unit: string; attempt: number };
 type Verdict = { reason: string; advice: string; step?: string | undefined };
 
 /** The fields of each type of event. */
@@ -176,15 +176,15 @@ interface Events {
   'stack-found': { when: OutsideStart };
   /** The service runs, but this run did not start it. */
   'service-found-active': { unit: string; limit?: Milliseconds };
-  'service-requested': AttemptOf;
+  'service-requested': UnitAttempt;
   /** systemd has begun to run the service's start job. The start timeout counts from here. */
-  'service-starting': AttemptOf;
+  'service-starting': UnitAttempt;
   /**
    * An attempt to start a service has ended. `jobResult` is systemd's job result, or muster's `refused`,
    * `start-timeout` or `queue-timeout`.
    */
-  'service-attempt-ended': AttemptOf & { jobResult: string; active: boolean; detail: string; log: readonly string[] };
-  'service-retry': AttemptOf & { delay: Milliseconds };
+  'service-attempt-ended': UnitAttempt & { jobResult: string; active: boolean; detail: string; log: readonly string[] };
+  'service-retry': UnitAttempt & { delay: Milliseconds };
   /** A service cannot start until the listed prerequisites are met. The event comes again when the list changes. */
   'service-waiting': { unit: string; prerequisites: readonly string[] };
   /** The service has become active. `limit` is the time that it has to become ready. */
@@ -231,8 +231,10 @@ export type EventSink = (event: RunEvent) => void;
  * Returns the remedy if a mistake in the set-up means that the named prerequisite can never be met. The prerequisite's
  * usual hint would not fix that mistake.
  */
-export function wayOut(findings: readonly SavedFinding[], name: string | undefined): string | undefined {
+export function wayOut(findings: readonly SavedFinding[], prerequisiteName: string | undefined): string | undefined {
   const isCertain = ({ code, severity }: SavedFinding) => severity === 'error' || code === 'not-a-pattern';
-  const found = findings.find(one => name !== undefined && one.prerequisite === name && isCertain(one));
+  const found = findings.find(
+    finding => prerequisiteName !== undefined && finding.prerequisite === prerequisiteName && isCertain(finding),
+  );
   return found && `${found.message}; ${found.remedy}; then: muster up`;
 }

@@ -19,14 +19,14 @@ import { isOpen, type WaitStatuses } from './decide-wait.ts';
  * The pause between two UDP probes of a peer's corosync port. Linux sends only one "port unreachable" a second, and
  * silence would look like a running corosync.
  */
-const pause: Milliseconds = 1500;
+const probeIntervalMs: Milliseconds = 1500;
 /** The pause while this node cannot send a probe. It is short, because peers may already run when the ring comes up. */
-const pauseWithoutRing: Milliseconds = 500;
+const intervalWithoutRingMs: Milliseconds = 500;
 /**
  * muster waits at least this long for optional prerequisites, even if peers already run. That is enough for one check
  * of a prerequisite, and for one UDP probe of a peer's corosync.
  */
-const oneCheck: Milliseconds = 1000;
+const oneCheckMs: Milliseconds = 1000;
 
 export class PeerFollower {
   /**
@@ -78,8 +78,8 @@ export class PeerFollower {
 /** True if only optional prerequisites delay the start, or if one of them delays the check of a required one. */
 function gainsByGivingUp(awaited: readonly Prerequisite[], statuses: WaitStatuses): boolean {
   const open = awaited.filter(({ name }) => isOpen(statuses.get(name)?.is));
-  const required = open.filter(one => one.required);
-  const optional = new Set(open.filter(one => !one.required).map(({ name }) => name));
+  const required = open.filter(prerequisite => prerequisite.required);
+  const optional = new Set(open.filter(prerequisite => !prerequisite.required).map(({ name }) => name));
   return required.length === 0 || required.some(({ after }) => after.some(name => optional.has(name)));
 }
 
@@ -96,25 +96,25 @@ async function watchPeers(ports: Ports, setDue: (isDue: boolean) => void, signal
 
   // To avoid fencing, this node must start within `safeDelay` of when muster last saw corosync down on all peers. Until
   // muster has seen that once, it assumes that a peer may fence this node at any moment.
-  let startBy = began + oneCheck;
+  let startBy = began + oneCheckMs;
   let answers: readonly PeerCorosync[] = [];
   for (;;) {
     const askedAt = clock.now();
-    const before = answers;
+    const previousAnswers = answers;
     answers = await askPeers(conf, ports, signal);
     if (answers.every(answer => answer === 'not-running')) startBy = askedAt + safeDelay(cib);
 
     // One running peer is a danger. It may have waited out pacemaker's dc-deadtime alone, and then fences absent nodes
     // as soon as it gets quorum.
-    const onePeerRuns = answers.some((answer, peer) => answer === 'may-run' && before[peer] === 'may-run');
+    const onePeerRuns = answers.some((answer, peer) => answer === 'may-run' && previousAnswers[peer] === 'may-run');
     // A single missing answer may be a lost packet, so muster asks again at once.
     if (!onePeerRuns && answers.includes('may-run')) continue;
 
     // The next answer would come too late if less time is left than a pause and a probe take.
-    const left = startBy - clock.now();
-    const isDue = onePeerRuns && left <= pause + oneCheck;
-    if (isDue) await clock.sleep(Math.max(0, left), signal);
+    const remainingMs = startBy - clock.now();
+    const isDue = onePeerRuns && remainingMs <= probeIntervalMs + oneCheckMs;
+    if (isDue) await clock.sleep(Math.max(0, remainingMs), signal);
     setDue(isDue);
-    await clock.sleep(answers.every(answer => answer === 'unknown') ? pauseWithoutRing : pause, signal);
+    await clock.sleep(answers.every(answer => answer === 'unknown') ? intervalWithoutRingMs : probeIntervalMs, signal);
   }
 }

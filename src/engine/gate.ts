@@ -16,7 +16,7 @@ import { requestStart } from './job.ts';
  * corosync and pacemaker pull these targets in. muster starts them while it waits for prerequisites, so that they do
  * not delay the cluster afterwards.
  */
-const pulledIn = ['network-online.target', agentDepsTarget];
+const pulledInTargets = ['network-online.target', agentDepsTarget];
 
 /**
  * Tracks the systemd jobs that pacemaker would have to wait for. muster starts corosync only after they end, because
@@ -47,18 +47,18 @@ export async function watchJobsAhead(context: RunContext, queue: BootQueue): Pro
 
   const needed = facts.flatMap(({ requires, bindsTo }) => [...requires, ...bindsTo]);
   // Include the units that sbd is ordered after, such as the iSCSI login, because pacemaker waits for sbd.
-  const ofSbd = await Promise.all(sbds.filter(unit => needed.includes(unit)).map(unit => ports.systemd.unit(unit)));
-  const after = [...facts, ...ofSbd].flatMap(unit => unit.after);
+  const sbdFacts = await Promise.all(sbds.filter(unit => needed.includes(unit)).map(unit => ports.systemd.unit(unit)));
+  const after = [...facts, ...sbdFacts].flatMap(unit => unit.after);
   const ahead = new Set(after.filter(unit => !services.includes(unit)));
   // Also wait for stop jobs of the services and of the units that they require. systemd would refuse to start pacemaker
   // meanwhile, and corosync would run alone.
-  const stops = new Set([...upToLast, ...needed].filter(unit => !ahead.has(unit)));
+  const mayBeStopping = new Set([...upToLast, ...needed].filter(unit => !ahead.has(unit)));
 
-  const [heldBack] = await Promise.all([queue.unitsHeldBack(), unitStates.follow([...ahead, ...stops])]);
+  const [heldBack] = await Promise.all([queue.unitsHeldBack(), unitStates.follow([...ahead, ...mayBeStopping])]);
   // Remember the targets that muster has asked systemd to start, such as network-online.target. systemd announces their
   // jobs only after it has answered, so they would briefly seem finished.
   const starting = new Set<string>();
-  const targets = pulledIn.filter(target => ahead.has(target));
+  const targets = pulledInTargets.filter(target => ahead.has(target));
   await Promise.all(targets.map(target => startTarget(context, target, starting)));
 
   const describeJob = (unit: string): string[] => {
@@ -70,18 +70,18 @@ export async function watchJobsAhead(context: RunContext, queue: BootQueue): Pro
   return {
     blockers: () => [
       ...[...ahead].flatMap(describeJob),
-      ...[...stops].filter(unit => isBeingStopped(unitStates.get(unit))).map(unit => `${unit}/stop`),
+      ...[...mayBeStopping].filter(unit => isBeingStopped(unitStates.get(unit))).map(unit => `${unit}/stop`),
     ],
-    recheckDuring: jobRechecker(context, [...ahead, ...stops], starting),
+    recheckDuring: createJobRechecker(context, [...ahead, ...mayBeStopping], starting),
     async giveUp(isDeadline) {
-      const spare = notNeeded(context, isDeadline);
+      const dispensable = listDispensableUnits(context, isDeadline);
       // Even if a prerequisite is skipped or optional, keep waiting for its unit if a cluster service names it in
       // After=. systemd would delay that service anyway.
-      for (const unit of after) spare.delete(unit);
+      for (const unit of after) dispensable.delete(unit);
       const busy = [...ahead].filter(unit => unitStates.get(unit)?.job !== undefined && !heldBack.has(unit));
-      if (spare.size === 0) return false;
+      if (dispensable.size === 0) return false;
 
-      const hasStarted = await startPast(busy, spare, context);
+      const hasStarted = await startDepsTargetWithout(busy, dispensable, context);
       if (!hasStarted) return false;
       for (const unit of busy) ahead.delete(unit);
       return true;
@@ -89,14 +89,18 @@ export async function watchJobsAhead(context: RunContext, queue: BootQueue): Pro
   };
 }
 
-const recheckEvery: Milliseconds = 3000;
+const recheckIntervalMs: Milliseconds = 3000;
 
 /** Implements `recheckDuring`. An answer of systemd wakes the run only if it differs from the cache. */
-function jobRechecker(context: RunContext, units: readonly string[], starting: Set<string>): Gate['recheckDuring'] {
+function createJobRechecker(
+  context: RunContext,
+  units: readonly string[],
+  starting: Set<string>,
+): Gate['recheckDuring'] {
   const { unitStates, wakeup } = context;
   const { clock } = context.ports;
   // The time outlasts each sleep, because frequent changes would otherwise postpone the question for ever.
-  let dueAt = clock.now() + recheckEvery;
+  let dueAt = clock.now() + recheckIntervalMs;
 
   async function recheck(): Promise<void> {
     await unitStates.refresh(units.filter(unit => starting.has(unit) || unitStates.get(unit)?.job));
@@ -108,7 +112,7 @@ function jobRechecker(context: RunContext, units: readonly string[], starting: S
   async function keepRechecking(signal: AbortSignal): Promise<never> {
     for (;;) {
       await clock.sleep(Math.max(0, dueAt - clock.now()), signal);
-      dueAt = clock.now() + recheckEvery;
+      dueAt = clock.now() + recheckIntervalMs;
       // A failed question must not end the run, because a signal or the next answer may still report the job's end.
       await recheck().catch(logError);
     }
@@ -121,7 +125,7 @@ function jobRechecker(context: RunContext, units: readonly string[], starting: S
   };
 }
 
-function notNeeded({ config, progress }: RunContext, isDeadline: boolean): Set<string> {
+function listDispensableUnits({ config, progress }: RunContext, isDeadline: boolean): Set<string> {
   const named = prerequisiteUnits(config);
   const isSkipped = ({ prerequisite }: PrerequisiteUnit) => progress.leftOut.has(prerequisite.name);
   const skipped = named.filter(isSkipped).map(({ unit }) => unit);
@@ -138,13 +142,17 @@ function notNeeded({ config, progress }: RunContext, isDeadline: boolean): Set<s
  * ordered it after the unit of an optional or skipped prerequisite. Once the target is active, that unit no longer
  * delays pacemaker.
  */
-async function startPast(busy: readonly string[], spare: ReadonlySet<string>, context: RunContext): Promise<boolean> {
+async function startDepsTargetWithout(
+  busy: readonly string[],
+  dispensable: ReadonlySet<string>,
+  context: RunContext,
+): Promise<boolean> {
   const { unitStates, ports, stop, dryRun } = context;
   const job = unitStates.get(agentDepsTarget)?.job;
   const before = job ? await ports.systemd.jobsBefore(job.id) : [];
   const units = new Set([...busy, ...before.map(name => name.slice(0, name.lastIndexOf('/')))]);
   units.delete(agentDepsTarget);
-  if (units.size === 0 || [...units].some(unit => !spare.has(unit))) return false;
+  if (units.size === 0 || [...units].some(unit => !dispensable.has(unit))) return false;
 
   if (!dryRun) {
     const argv = ['systemctl', 'start', '--job-mode=ignore-dependencies', agentDepsTarget];
@@ -187,7 +195,7 @@ async function startTarget(context: RunContext, target: string, starting: Set<st
 }
 
 /** systemd gets only this long to say what its queued jobs wait for, because the run must end even if D-Bus is down. */
-const answerWithin: Milliseconds = 1000;
+const queryTimeoutMs: Milliseconds = 1000;
 
 /**
  * Returns the result of a run whose prerequisites were met, but whose deadline passed while systemd jobs were queued
@@ -199,12 +207,12 @@ export async function blockedEnding(
 ): Promise<Ending> {
   // Name what each blocking job itself waits for. The job often belongs to a systemd target, whose name does not show
   // which service hangs.
-  const asked = blockers.map(async job => {
+  const descriptions = blockers.map(async job => {
     const id = unitStates.get(job.split('/')[0] ?? '')?.job?.id;
     const ahead = id === undefined ? [] : await ports.systemd.jobsBefore(id).catch(logErrorAndUse([]));
     return ahead.length === 0 ? job : `${job} (waits for ${shortList(ahead)})`;
   });
-  const answer = await within(Promise.all(asked), answerWithin, ports.clock, stop.signal);
+  const answer = await within(Promise.all(descriptions), queryTimeoutMs, ports.clock, stop.signal);
   const jobs = answer === timedOut ? blockers : answer;
 
   const reason = `all prerequisites were met, but after ${formatDuration(config.deadline)} systemd still had jobs that come before the cluster: ${jobs.join(', ')}`;

@@ -35,7 +35,7 @@ export const guardFiles = [
   crashesName,
 ] as const;
 
-const pathOf = (name: string): string => `${guardFolder}/${name}`;
+const getGuardPath = (name: string): string => `${guardFolder}/${name}`;
 
 interface GuardOptions {
   readonly files: Pick<Files, 'read' | 'type' | 'entry' | 'write'>;
@@ -84,47 +84,47 @@ export function usesGuard({ afterUncleanShutdown, maxUncleanBoots, pause }: Rejo
 }
 
 export function createRejoinGuard({ files, clock, rejoin, bootId }: GuardOptions): RejoinGuard {
-  const save = (record: GuardRecord) => files.write(pathOf(recordName), printRecord(record));
-  const consider = async (write: boolean): Promise<GuardAnswer> => {
+  const save = (record: GuardRecord) => files.write(getGuardPath(recordName), printRecord(record));
+  const decide = async (shouldRecord: boolean): Promise<GuardAnswer> => {
     if (!usesGuard(rejoin)) return { held: undefined, trouble: undefined };
 
     const step = 'if only the record is damaged: muster release';
     const advice = `make sure that ${guardFolder} can be read and written and has free space: ${seeDisk}; then: muster up`;
     try {
-      const { damaged, ...stored } = await read(files);
-      const damage = `${pathOf(recordName)}, which counts the crashes of this node, is damaged`;
+      const { damaged, ...stored } = await readStoredState(files);
+      const damage = `${getGuardPath(recordName)}, which counts the crashes of this node, is damaged`;
       if (damaged && rejoin.afterUncleanShutdown === 'hold') return inDoubt(rejoin, damage, advice, step);
       const decision = decideRejoin({ ...stored, rejoin, bootId, now: clock.wallTime().toISOString() });
-      if (write) await save(decision.record);
+      if (shouldRecord) await save(decision.record);
       const held = decision.held && { ...decision.held, advice: await forThisNode(decision.held.advice, files) };
       return { ...decision, held, trouble: damaged ? `${damage}, so the count starts again at 0` : undefined };
     } catch (error) {
-      const trouble = `the rejoin guard cannot ${write ? 'read and write' : 'read'} ${guardFolder} (${messageOf(error)})`;
+      const trouble = `the rejoin guard cannot ${shouldRecord ? 'read and write' : 'read'} ${guardFolder} (${messageOf(error)})`;
       return inDoubt(rejoin, trouble, advice, step);
     }
   };
 
   let entered: Promise<GuardAnswer> | undefined;
   return {
-    look: () => consider(false),
-    enter: () => (entered = consider(true)),
+    look: () => decide(false),
+    enter: () => (entered = decide(true)),
     async leave() {
       const record = (await entered)?.record;
       if (record && record.waiting !== null) await save({ ...record, waiting: null }).catch(logError);
     },
     isMarked: () => isMarkedAsRunning(files),
-    release: async once => save(recordRelease({ ...(await read(files)), bootId, now: '' }, once)),
+    release: async once => save(recordRelease({ ...(await readStoredState(files)), bootId, now: '' }, once)),
   };
 }
 
 /** True while the cluster runs, and after a crash. Throws if that cannot be read. */
 export async function isMarkedAsRunning(files: Pick<Files, 'read'>): Promise<boolean> {
-  return (await files.read(pathOf(runningMark))) !== undefined;
+  return (await files.read(getGuardPath(runningMark))) !== undefined;
 }
 
 /** Returns how many boots in a row have started the cluster after a crash. That needs no `rejoin` settings. */
 export async function countCrashes(files: Pick<Files, 'read'>): Promise<number> {
-  const boots = await files.read(pathOf(crashesName)).catch(logError);
+  const boots = await files.read(getGuardPath(crashesName)).catch(logError);
   return new Set(boots?.match(/^[\da-f-]{36}$/gm)).size;
 }
 
@@ -140,19 +140,19 @@ export function inDoubt({ afterUncleanShutdown }: Rejoin, trouble: string, advic
   return { held: { reason, advice: `${advice}; ${step}`, step }, trouble };
 }
 
-type Stored = Pick<GuardFacts, 'lastRun' | 'record'> & { readonly damaged: boolean };
+type StoredState = Pick<GuardFacts, 'lastRun' | 'record'> & { readonly damaged: boolean };
 
-async function read(files: GuardOptions['files']): Promise<Stored> {
+async function readStoredState(files: GuardOptions['files']): Promise<StoredState> {
   // Fail if the folder is really a plain file, because the marker files would seem absent and hide a crash.
   for (const path of [dirname(guardFolder), guardFolder])
     if ((await files.type(path)) === 'file') throw new Error(`${path} is not a folder`);
 
-  const paths = [runningMark, cleanMark, recordName].map(pathOf);
+  const paths = [runningMark, cleanMark, recordName].map(getGuardPath);
   const [running, clean, text] = await Promise.all(paths.map(path => files.read(path)));
   const record = text === undefined ? emptyGuardRecord : parseRecord(text);
 
-  const end = markOf(running, clean);
-  const modified = end && (await files.entry(pathOf(end)))?.modifiedAt;
+  const end = pickMarker(running, clean);
+  const modified = end && (await files.entry(getGuardPath(end)))?.modifiedAt;
   const at = modified === undefined ? undefined : isoTime(modified);
   // The marker file (`running` or `clean`) normally holds an id that tells one start of the cluster from another. On a
   // full disk the file is empty, so its modification time serves as the id.
@@ -161,7 +161,7 @@ async function read(files: GuardOptions['files']): Promise<Stored> {
 }
 
 /** Returns `running` if that marker file exists, or else `clean` if that one exists, or else undefined. */
-function markOf(running: string | undefined, clean: string | undefined): LastRun['end'] | undefined {
+function pickMarker(running: string | undefined, clean: string | undefined): LastRun['end'] | undefined {
   if (running !== undefined) return runningMark;
   return clean === undefined ? undefined : cleanMark;
 }
@@ -198,7 +198,7 @@ interface RejoinDecision {
 const thenRelease = 'then: muster release';
 
 /** The record keeps this many crashes. That is enough, because `maxUncleanBoots` is at most 100. */
-const mostRemembered = 101;
+const maxRecordedCrashes = 101;
 
 /**
  * Decides whether this node may join the cluster, given its recorded crashes. Only the setting `rejoin.within` depends
@@ -206,18 +206,18 @@ const mostRemembered = 101;
  */
 export function decideRejoin(facts: GuardFacts): RejoinDecision {
   const { rejoin, lastRun, record, bootId, now } = facts;
-  const { maxUncleanBoots: most, within = Infinity } = rejoin;
-  const known = learn(facts);
+  const { maxUncleanBoots: maxCrashes, within = Infinity } = rejoin;
+  const updated = addNewCrash(facts);
   // Crashes with a time in the future count, because the clock was set back and their age is unknown.
-  const counted = known.unclean.filter(({ at }) => !(millisecondsOf(now) - millisecondsOf(at) > within));
-  const tooMany = most !== undefined && (known.tooMany || counted.length > most);
+  const counted = updated.unclean.filter(({ at }) => !(millisecondsOf(now) - millisecondsOf(at) > within));
+  const tooMany = maxCrashes !== undefined && (updated.tooMany || counted.length > maxCrashes);
 
   const isReleasedOnce = record.once?.boot === bootId && record.once.run === (lastRun?.run ?? null);
-  const heldForLoop = (): RejoinDecision['held'] => (tooMany ? holdLoop(counted, facts) : undefined);
-  const held = isReleasedOnce ? undefined : (holdUnclean(facts) ?? heldForLoop());
+  const heldForLoop = (): RejoinDecision['held'] => (tooMany ? describeFenceLoopHold(counted, facts) : undefined);
+  const held = isReleasedOnce ? undefined : (findHoldAfterCrash(facts) ?? heldForLoop());
 
-  const hasCrashed = lastRun?.end === 'running' || known.unclean.length > 0;
-  return { held, hasCrashed, record: { ...known, tooMany, waiting: held ? null : bootId } };
+  const hasCrashed = lastRun?.end === 'running' || updated.unclean.length > 0;
+  return { held, hasCrashed, record: { ...updated, tooMany, waiting: held ? null : bootId } };
 }
 
 /**
@@ -234,7 +234,7 @@ export function recordRelease({ lastRun, record, bootId }: Omit<GuardFacts, 'rej
  * Adds a new crash to the record: the cluster was not stopped in order, or the node was reset while muster waited. Each
  * crash counts once.
  */
-function learn({ lastRun, record, bootId, now }: GuardFacts): GuardRecord {
+function addNewCrash({ lastRun, record, bootId, now }: GuardFacts): GuardRecord {
   const isNew = lastRun !== undefined && (record.seen?.run !== lastRun.run || record.seen.end !== lastRun.end);
   const seen = lastRun ? { run: lastRun.run, end: lastRun.end } : null;
   // An orderly stop shows that the node is not being fenced repeatedly, so clear the list of crashes.
@@ -244,10 +244,10 @@ function learn({ lastRun, record, bootId, now }: GuardFacts): GuardRecord {
   const unclean = [...record.unclean];
   if (isNew) unclean.push({ at: now, what: 'stack' });
   else if (wasResetWhileWaiting) unclean.push({ at: now, what: 'waiting' });
-  return { ...record, seen, unclean: unclean.slice(-mostRemembered) };
+  return { ...record, seen, unclean: unclean.slice(-maxRecordedCrashes) };
 }
 
-function holdUnclean({ rejoin, lastRun, record }: GuardFacts): RejoinDecision['held'] {
+function findHoldAfterCrash({ rejoin, lastRun, record }: GuardFacts): RejoinDecision['held'] {
   if (rejoin.afterUncleanShutdown !== 'hold' || lastRun?.end !== 'running' || record.released === lastRun.run) return;
   const since = lastRun.at === undefined ? '' : `, up since ${formatMoment(lastRun.at)},`;
   return {
@@ -257,15 +257,15 @@ function holdUnclean({ rejoin, lastRun, record }: GuardFacts): RejoinDecision['h
   };
 }
 
-function holdLoop(counted: GuardRecord['unclean'], { rejoin, now }: GuardFacts): RejoinDecision['held'] {
-  const { maxUncleanBoots: most = 0, within } = rejoin;
-  const limit = `rejoin: maxUncleanBoots: ${most}${within === undefined ? '' : `, within: ${formatDuration(within)}`}`;
+function describeFenceLoopHold(counted: GuardRecord['unclean'], { rejoin, now }: GuardFacts): RejoinDecision['held'] {
+  const { maxUncleanBoots: maxCrashes = 0, within } = rejoin;
+  const limit = `rejoin: maxUncleanBoots: ${maxCrashes}${within === undefined ? '' : `, within: ${formatDuration(within)}`}`;
   const waited = counted.filter(({ what }) => what === 'waiting').length;
   const whileWaiting = waited === 0 ? '' : `, ${waited} of them while it waited for its prerequisites`;
   const [first] = counted;
   const since = first ? ` since ${formatMoment(first.at)}` : '';
   const what =
-    counted.length > most
+    counted.length > maxCrashes
       ? `this node crashed, was fenced or lost power ${counted.length} times in a row${since}${whileWaiting}`
       : `this node crashed, was fenced or lost power too often before ${formatMoment(now)}, and was not released since`;
 

@@ -10,9 +10,9 @@ import { isUp } from '../systemd/systemd.ts';
 import { unitsOf, type RunContext } from './context.ts';
 import { stopFirst, type Ending } from './ending.ts';
 
-const adviceTimeout: Milliseconds = 5000;
+const adviceTimeoutMs: Milliseconds = 5000;
 /** The checks of the set-up have shorter limits of their own. */
-const findingsTimeout: Milliseconds = 45_000;
+const setUpCheckTimeoutMs: Milliseconds = 45_000;
 
 /**
  * Checks the node's set-up and diagnoses a failed start, both in the background. Each runs only once, never rejects,
@@ -64,28 +64,33 @@ export async function reportEvidence(
   const { examiner, config, ports, stop, emit } = context;
   if (!examiner.findEvidence || stop.signal.aborted || lostSystemd || outcome === 'held') return;
   const hasProblem = outcome !== 'ready' || obstacles.length > 0;
-  const ask = async () => examiner.findEvidence?.(config, hasProblem, ports);
-  const found = await askSafely(context, 'earlier crashes and failed units', ask);
+  const check = async () => examiner.findEvidence?.(config, hasProblem, ports);
+  const found = await runAdvisoryCheck(context, 'earlier crashes and failed units', check);
   for (const finding of found ?? []) emit({ type: 'finding', finding });
 }
 
 async function reportFindings(context: RunContext): Promise<readonly Finding[]> {
   const { findings, progress, stop, emit } = context;
   if (!findings || stop.signal.aborted) return [];
-  const found = await askSafely(context, 'the set-up of this node', () => findings(progress.facts), findingsTimeout);
+  const found = await runAdvisoryCheck(
+    context,
+    'the set-up of this node',
+    () => findings(progress.facts),
+    setUpCheckTimeoutMs,
+  );
   for (const finding of found ?? []) emit({ type: 'finding', finding });
   return found ?? [];
 }
 
-async function askSafely<Answer>(
+async function runAdvisoryCheck<Answer>(
   { ports, stop, finished, emit }: RunContext,
   subject: string,
-  ask: () => Promise<Answer>,
-  timeout = adviceTimeout,
+  check: () => Promise<Answer>,
+  timeout = adviceTimeoutMs,
 ): Promise<Answer | undefined> {
   const signal = AbortSignal.any([stop.signal, finished]);
   try {
-    const answer = await within(ask(), timeout, ports.clock, signal);
+    const answer = await within(check(), timeout, ports.clock, signal);
     if (answer === timedOut) throw new Error(`no answer within ${formatDuration(timeout)}`);
     return answer;
   } catch (error) {
@@ -102,14 +107,14 @@ async function askSafely<Answer>(
  */
 async function diagnose(context: RunContext, ending: Ending): Promise<Partial<Ending>> {
   const { config, ports, examiner, unitStates } = context;
-  const culprit = stackCulprit(context, ending);
+  const culprit = pickDiagnosisSubject(context, ending);
   if (culprit === undefined) return {};
 
-  using asking = scope(context.stop.signal, context.finished);
+  using diagnosing = scope(context.stop.signal, context.finished);
   const { reason, reasonCode, rerunCommand = 'muster up' } = ending;
-  const question = { reason, reasonCode, culprit, services: unitsOf(config), since: context.beganAt };
-  const ask = () => examiner.diagnose(ports, question, asking.signal);
-  const found = await askSafely(context, 'the cause of the failure', ask);
+  const request = { reason, reasonCode, culprit, services: unitsOf(config), since: context.beganAt };
+  const check = () => examiner.diagnose(ports, request, diagnosing.signal);
+  const found = await runAdvisoryCheck(context, 'the cause of the failure', check);
   if (found === undefined) return {};
   context.emit({ type: 'diagnosis', diagnosis: found.diagnosis });
   if (!found.repair) return {};
@@ -117,7 +122,9 @@ async function diagnose(context: RunContext, ending: Ending): Promise<Partial<En
   const { remedy: advice, rerun } = found.repair;
   // Some causes, such as a lack of quorum, need no `muster up` after the fix. Still advise that command if a required
   // service is down, because nothing else starts it.
-  const isLeftDown = config.services.some(one => one.required && !one.evenIfHeld && !isUp(unitStates.get(one.unit)));
+  const isLeftDown = config.services.some(
+    service => service.required && !service.evenIfHeld && !isUp(unitStates.get(service.unit)),
+  );
   if (rerun === 'none') return { advice, rerunCommand: isLeftDown ? 'muster up' : undefined };
   const needsStop = rerun === 'restart' && isUp(unitStates.get(pacemaker));
   return { advice, rerunCommand: needsStop ? stopFirst : rerunCommand };
@@ -127,7 +134,7 @@ async function diagnose(context: RunContext, ending: Ending): Promise<Partial<En
  * Returns what to diagnose: the failed service, `corosync-config`, or an empty string if systemd itself failed. Returns
  * undefined if the reason is already clear, as with a missing disk or a node that is kept out.
  */
-function stackCulprit(
+function pickDiagnosisSubject(
   { config, dryRun }: RunContext,
   { outcome, culprit = '', lostSystemd }: Ending,
 ): string | undefined {

@@ -48,7 +48,13 @@ export function hopeless(detail: string, outcome: StartFailure['outcome'] = 'fai
 }
 
 /** If a start fails for one of these reasons, muster does not retry, because the result would be the same. */
-const final: DownCode[] = ['start-cancelled', 'nocluster', 'condition-unmet', 'exec-condition', 'ended-for-good'];
+const unretryableCodes: DownCode[] = [
+  'start-cancelled',
+  'nocluster',
+  'condition-unmet',
+  'exec-condition',
+  'ended-for-good',
+];
 
 /**
  * Decides whether a start job has succeeded. The result `done` is not enough: a failed condition gives `done` too, and
@@ -60,7 +66,7 @@ export function judgeJobEnd(end: JobEnd): { readonly is: 'active' } | StartFailu
   const hasRun = conditionResult && service?.type === 'oneshot' && service.result === 'success';
   if (isUp(end.unit) || (end.result === 'done' && activeState === 'inactive' && hasRun)) return { is: 'active' };
   const { code, fact } = whyNotStarted(end);
-  if (!final.includes(code)) return { is: 'failed', detail: `it ${fact}` };
+  if (!unretryableCodes.includes(code)) return { is: 'failed', detail: `it ${fact}` };
   const failure = hopeless(`it ${fact}`, code === 'nocluster' ? 'held' : 'failed');
   return code === 'ended-for-good' || code === 'start-cancelled' ? { ...failure, reasonCode: code } : failure;
 }
@@ -82,22 +88,22 @@ export async function dependenciesDown({ ports }: RunContext, { unit }: JobEnd):
 }
 
 /** If a service's start job stays in systemd's queue for this long, muster reports which other jobs it waits for. */
-const queueNotice: Milliseconds = 1000;
+const queueNoticeMs: Milliseconds = 1000;
 /**
  * muster waits only this long for systemd to cancel a job, because an unreachable systemd must not keep muster from
  * stopping.
  */
-const cancelLimit: Milliseconds = 2000;
+const cancelTimeoutMs: Milliseconds = 2000;
 /**
  * While a start job runs, muster checks this often whether systemd still answers. Few daemons take longer than this to
  * start.
  */
-const askEvery: Milliseconds = 10_000;
+const pingIntervalMs: Milliseconds = 10_000;
 /** muster waits this much longer than a unit's TimeoutStartSec=, so that systemd reports the timeout first. */
-const startGrace: Milliseconds = 10_000;
-const startTimeoutWithoutLimit: Milliseconds = 300_000;
+const startGraceMs: Milliseconds = 10_000;
+const fallbackStartTimeoutMs: Milliseconds = 300_000;
 
-interface Starting {
+interface StartAttempt {
   readonly service: Service;
   readonly attempt: number;
   /**
@@ -117,66 +123,66 @@ type JobOutcome = JobEnd & { readonly timeout?: StartFailure };
  * Waits for a start job that muster has requested. The start timeout counts from when the job leaves systemd's queue. A
  * job that is queued too long stays there for the next run. If muster is told to stop, it cancels only a queued job.
  */
-export async function awaitJob(context: RunContext, start: Starting, job: Job): Promise<JobOutcome> {
+export async function awaitJob(context: RunContext, start: StartAttempt, job: Job): Promise<JobOutcome> {
   const { clock, systemd } = context.ports;
   const { unit, startTimeout } = start.service;
   const began = clock.now();
-  const queued = await inQueue(context, unit, job, Math.max(0, start.queueTime));
+  const queued = await waitWhileQueued(context, unit, job, Math.max(0, start.queueTime));
   const waited = clock.now() - began;
   start.queueTime -= waited;
 
   // Query the unit's state again, because its job may have begun to run while D-Bus was down.
-  const now = queued === timedOut ? await systemd.details(unit) : undefined;
-  if (now?.job?.id === job.id && isInactive(now)) {
+  const current = queued === timedOut ? await systemd.details(unit) : undefined;
+  if (current?.job?.id === job.id && isInactive(current)) {
     const detail = `its start job is still queued after ${formatDuration(waited)}${await describeQueue(context, job)}, and stays queued`;
-    return { result: 'queue-timeout', unit: now, timeout: hopeless(detail, 'late') };
+    return { result: 'queue-timeout', unit: current, timeout: hopeless(detail, 'late') };
   }
   if (queued !== 'ended') context.emit({ type: 'service-starting', unit, attempt: start.attempt });
 
-  const own = startTimeout ?? ((await systemd.settings(unit))?.timeoutStartMs ?? Infinity) + startGrace;
-  const limit = Number.isFinite(own) ? own : startTimeoutWithoutLimit;
-  for (let left = limit; left > 0; left -= askEvery) {
-    const soon = await within(job.ended, Math.min(left, askEvery), clock, context.stop.signal);
-    if (soon !== timedOut) return soon;
+  const configuredLimit = startTimeout ?? ((await systemd.settings(unit))?.timeoutStartMs ?? Infinity) + startGraceMs;
+  const limit = Number.isFinite(configuredLimit) ? configuredLimit : fallbackStartTimeoutMs;
+  for (let remainingMs = limit; remainingMs > 0; remainingMs -= pingIntervalMs) {
+    const result = await within(job.ended, Math.min(remainingMs, pingIntervalMs), clock, context.stop.signal);
+    if (result !== timedOut) return result;
     // Query systemd only to fail if it is unreachable. Otherwise muster would wait for a signal about the job that
     // never comes.
     const meanwhile = await untilAborted(Promise.race([job.ended, systemd.list([unit])]), context.stop.signal);
     if ('result' in meanwhile) return meanwhile;
   }
 
-  const which = startTimeout === undefined ? "beyond the unit's own TimeoutStartSec=" : 'startTimeout';
-  const timeout = hopeless(`it did not become active within ${formatDuration(limit)} (${which})`);
+  const limitName = startTimeout === undefined ? "beyond the unit's own TimeoutStartSec=" : 'startTimeout';
+  const timeout = hopeless(`it did not become active within ${formatDuration(limit)} (${limitName})`);
   return { result: 'start-timeout', unit: await systemd.details(unit), timeout };
 }
 
-type LeftQueue = 'running' | 'ended' | typeof timedOut;
+type QueueExit = 'running' | 'ended' | typeof timedOut;
 
-async function inQueue(context: RunContext, unit: string, job: Job, limit: Milliseconds): Promise<LeftQueue> {
+async function waitWhileQueued(context: RunContext, unit: string, job: Job, limit: Milliseconds): Promise<QueueExit> {
   const { ports, unitStates, stop, emit } = context;
   using listening = scope();
   const running = new Promise<'running'>(resolve => {
-    const runs = () => resolve('running');
-    unitStates.when(unit, state => !isInactive(state), runs, listening.signal);
+    const onRunning = () => resolve('running');
+    unitStates.when(unit, state => !isInactive(state), onRunning, listening.signal);
   });
-  const left = Promise.race([running, job.ended.then(() => 'ended' as const)]);
+  const leftQueue = Promise.race([running, job.ended.then(() => 'ended' as const)]);
 
   try {
-    const soon = await within(left, Math.min(queueNotice, limit), ports.clock, stop.signal);
-    if (soon !== timedOut) return soon;
+    const result = await within(leftQueue, Math.min(queueNoticeMs, limit), ports.clock, stop.signal);
+    if (result !== timedOut) return result;
 
     const reason = `its start job is queued${await describeQueue(context, job)}`;
     emit({ type: 'service-observed', unit, status: 'unmet', reason });
-    const inTime = await within(left, Math.max(0, limit - queueNotice), ports.clock, stop.signal);
+    const inTime = await within(leftQueue, Math.max(0, limit - queueNoticeMs), ports.clock, stop.signal);
     const inFront = waitsInFront.get(unit);
     if (inTime !== timedOut || inFront === undefined) return inTime;
 
     // pacemaker and pacemaker_remote wait for sbd, which may sleep before it starts (SBD_DELAY_START). So extend the
     // wait for the queued job to sbd's TimeoutStartSec=, if that is finite.
     const { activeState, service } = await ports.systemd.details(inFront);
-    const longer = activeState === 'activating' ? (service?.timeoutStartMs ?? 0) + startGrace - limit : 0;
-    const mayExtend = longer > 0 && Number.isFinite(longer);
+    const extraMs = activeState === 'activating' ? (service?.timeoutStartMs ?? 0) + startGraceMs - limit : 0;
+    const mayExtend = extraMs > 0 && Number.isFinite(extraMs);
     if (!mayExtend) return timedOut;
-    return await within(left, longer, ports.clock, stop.signal);
+    return await within(leftQueue, extraMs, ports.clock, stop.signal);
   } catch (error) {
     // muster was told to stop, so cancel the queued job. But keep pacemaker's job, because corosync is up and must not
     // run without pacemaker.
@@ -189,7 +195,7 @@ async function inQueue(context: RunContext, unit: string, job: Job, limit: Milli
 async function isRestartQueued(context: RunContext): Promise<boolean> {
   const { ports, stop, finished } = context;
   if (!isBoot(context) || stop.shuttingDown) return false;
-  const states = await within(ports.systemd.list([bootUnit]), cancelLimit, ports.clock, finished).catch(
+  const states = await within(ports.systemd.list([bootUnit]), cancelTimeoutMs, ports.clock, finished).catch(
     logErrorAndUse([]),
   );
   return states !== timedOut && states.some(({ job }) => job?.type === 'restart');
@@ -197,7 +203,7 @@ async function isRestartQueued(context: RunContext): Promise<boolean> {
 
 /** Cancels a queued start job because muster was told to stop. A failure to cancel is ignored. */
 async function cancelQueued({ ports, emit, progress, finished }: RunContext, unit: string, job: Job): Promise<void> {
-  const cancelled = await within(ports.systemd.cancel(job.id), cancelLimit, ports.clock, finished).catch(
+  const cancelled = await within(ports.systemd.cancel(job.id), cancelTimeoutMs, ports.clock, finished).catch(
     logErrorAndUse(false),
   );
   if (cancelled !== true) return;
@@ -232,11 +238,11 @@ export async function stopInTheWay(context: RunContext, refused: Refusal): Promi
   return job?.type === 'stop' ? job.unit : undefined;
 }
 
-/** Waits until the unit has no systemd job. Returns false if it still has one at the time `by`. */
+/** Waits until the unit has no systemd job. Returns false if it still has one at the time `deadlineAt`. */
 export async function hasStopped(
   context: RunContext,
   unit: string,
-  by: Milliseconds,
+  deadlineAt: Milliseconds,
   signal: AbortSignal,
 ): Promise<boolean> {
   const { systemd, clock } = context.ports;
@@ -247,8 +253,8 @@ export async function hasStopped(
 
   // Query systemd instead of the cached state, because the D-Bus signal about the stop job may not have arrived yet.
   while ((await systemd.list([unit]))[0]?.job) {
-    if (clock.now() >= by) return false;
-    await changes.next(clock, by, signal);
+    if (clock.now() >= deadlineAt) return false;
+    await changes.next(clock, deadlineAt, signal);
   }
   return true;
 }

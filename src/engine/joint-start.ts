@@ -15,7 +15,7 @@ import { noteStoppingAttempt } from './stop-in-order.ts';
  * After corosync has failed to start, muster waits this long for pacemaker's start job to end, and as long for
  * pacemaker to stop.
  */
-const settles: Milliseconds = 30_000;
+const settleTimeoutMs: Milliseconds = 30_000;
 
 /**
  * Starts corosync and pacemaker by asking systemd only for pacemaker, which requires corosync. So both come up or
@@ -31,12 +31,12 @@ export class JointStart {
   readonly #context: RunContext;
   readonly #queue: BootQueue;
   /** pacemaker's start job, which is kept here until muster has finished with corosync and waits for pacemaker. */
-  #job: Job | undefined;
+  #pacemakerJob: Job | undefined;
   /**
    * True if corosync-qdevice was down when muster requested pacemaker. At boot systemd may then start it along with
    * corosync, and that counts as muster's start.
    */
-  #bringsDevice = false;
+  #pullsInQdevice = false;
 
   constructor(context: RunContext, queue: BootQueue) {
     this.#context = context;
@@ -50,14 +50,19 @@ export class JointStart {
    */
   static isPossible(context: RunContext): boolean {
     const { config, progress, unitStates } = context;
-    const own = progress.facts.get(corosync);
-    const other = progress.facts.get(pacemaker);
-    const first = unitsOf(config).indexOf(corosync);
-    const last = unitsOf(config).indexOf(pacemaker);
-    if (!own || !other || last < first || isUp(unitStates.get(pacemaker))) return false;
+    const corosyncFacts = progress.facts.get(corosync);
+    const pacemakerFacts = progress.facts.get(pacemaker);
+    const corosyncIndex = unitsOf(config).indexOf(corosync);
+    const pacemakerIndex = unitsOf(config).indexOf(pacemaker);
+    if (!corosyncFacts || !pacemakerFacts || pacemakerIndex < corosyncIndex || isUp(unitStates.get(pacemaker)))
+      return false;
 
-    const areAdjacent = config.services.slice(first + 1, last).every(one => one.unit === qdevice && !one.required);
-    const isTied = [...other.requires, ...other.bindsTo].includes(corosync) && other.after.includes(corosync);
+    const areAdjacent = config.services
+      .slice(corosyncIndex + 1, pacemakerIndex)
+      .every(service => service.unit === qdevice && !service.required);
+    const isTied =
+      [...pacemakerFacts.requires, ...pacemakerFacts.bindsTo].includes(corosync) &&
+      pacemakerFacts.after.includes(corosync);
     return areAdjacent && isTied && corosyncConditions(context).length === 0;
   }
 
@@ -75,25 +80,25 @@ export class JointStart {
   /** Asks systemd to start pacemaker, which pulls in corosync, unless both have a job. Resolves with corosync's job. */
   async request(): Promise<JobRequest> {
     const { progress, unitStates, ports } = this.#context;
-    this.#bringsDevice = !isUp(unitStates.get(qdevice));
+    this.#pullsInQdevice = !isUp(unitStates.get(qdevice));
     const { openedFor } = this.#queue;
     this.joined = openedFor ? openedFor === 'request' : stackOf(this.#context) === 'starting';
     const queuedJob = this.#queue.takeJob(pacemaker);
-    const asked = queuedJob?.then(job => ({ job })) ?? requestStart(this.#context, pacemaker);
+    const requesting = queuedJob?.then(job => ({ job })) ?? requestStart(this.#context, pacemaker);
     progress.requested.add(corosync).add(pacemaker);
 
-    const request = await asked;
+    const request = await requesting;
     if ('refused' in request) {
       progress.requested.delete(pacemaker);
       return request;
     }
 
-    this.#job = request.job;
+    this.#pacemakerJob = request.job;
     const job = await (this.#queue.takeJob(corosync) ?? ports.systemd.follow(corosync));
     const isStillQueued = job.id !== 0;
     if (isStillQueued) return { job };
 
-    const ended = job.ended.then(async end => ({ ...end, result: await missedResult(this.#context, end) }));
+    const ended = job.ended.then(async end => ({ ...end, result: await inferJobResult(this.#context, end) }));
     ended.catch(logError);
     return { job: { ...job, ended } };
   }
@@ -103,7 +108,7 @@ export class JointStart {
    * not report it as already running.
    */
   holds(unit: string): boolean {
-    return (unit === pacemaker && this.#job !== undefined) || (unit === qdevice && this.#bringsDevice);
+    return (unit === pacemaker && this.#pacemakerJob !== undefined) || (unit === qdevice && this.#pullsInQdevice);
   }
 
   /**
@@ -111,8 +116,8 @@ export class JointStart {
    * for it. Later calls return undefined.
    */
   take(): Job | undefined {
-    const job = this.#job;
-    this.#job = undefined;
+    const job = this.#pacemakerJob;
+    this.#pacemakerJob = undefined;
     return job;
   }
 
@@ -120,7 +125,7 @@ export class JointStart {
    * Makes sure that pacemaker does not run after corosync has failed to start. systemd starts pacemaker if it only
    * skipped corosync. muster then stops pacemaker, and returns a note for the report.
    */
-  async withoutCorosync(below: Job, { result }: JobEnd): Promise<string | undefined> {
+  async withoutCorosync(corosyncJob: Job, { result }: JobEnd): Promise<string | undefined> {
     const { progress, ports, finished } = this.#context;
     const job = this.take();
     progress.requested.delete(pacemaker);
@@ -128,15 +133,15 @@ export class JointStart {
 
     // muster's start timeout has passed, but systemd still waits for corosync. Cancel corosync's job, so that pacemaker
     // does not start later.
-    if (result === 'start-timeout') await ports.systemd.cancel(below.id);
-    const ended = await within(job.ended, settles, ports.clock, finished);
+    if (result === 'start-timeout') await ports.systemd.cancel(corosyncJob.id);
+    const ended = await within(job.ended, settleTimeoutMs, ports.clock, finished);
     if (ended === timedOut || !isUp(ended.unit)) return undefined;
     if ((await ports.systemd.list([corosync])).some(isUp)) return undefined;
 
     await noteStoppingAttempt(this.#context);
     const request = await ports.systemd.stop(pacemaker);
     if ('refused' in request) return `${pacemaker} runs without it: ${request.refused.message}`;
-    await within(request.job.ended, settles, ports.clock, finished);
+    await within(request.job.ended, settleTimeoutMs, ports.clock, finished);
     return `${pacemaker}, which systemd had started without it, was stopped`;
   }
 
@@ -157,7 +162,7 @@ export class JointStart {
  * Infers the result of corosync's start job from the states of the units. muster misses the real result if corosync or
  * sbd exits at once.
  */
-async function missedResult(context: RunContext, end: JobEnd): Promise<string> {
+async function inferJobResult(context: RunContext, end: JobEnd): Promise<string> {
   if (end.unit.activeState === 'failed') return 'failed';
   const down = isUp(end.unit) ? [] : await dependenciesDown(context, end);
   return down.some(({ activeState }) => activeState === 'failed') ? 'dependency' : end.result;

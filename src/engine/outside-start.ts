@@ -11,7 +11,7 @@ import type { Waits } from './wait.ts';
 import type { Watchlist } from './watchlist.ts';
 
 export const startedOutside = 'something else started the cluster';
-const findStarter = 'if nobody started it by hand, look for a start script: muster plan';
+const findStarterRemedy = 'if nobody started it by hand, look for a start script: muster plan';
 
 /**
  * The cluster or corosync alone is already running, so the run does not wait. It checks the prerequisites once for the
@@ -19,7 +19,7 @@ const findStarter = 'if nobody started it by hand, look for a start script: must
  */
 export async function completeOutsideStart(
   context: RunContext,
-  waits: Waits,
+  waiter: Waits,
   stack: StackState,
   when: OutsideStart,
 ): Promise<Ending> {
@@ -34,20 +34,20 @@ export async function completeOutsideStart(
   }
 
   const skipReason = when === 'during-wait' ? startedOutside : 'not waited for, because the cluster is already running';
-  const checking = waits.watchlist.lookOnce(waits.awaitedBy(dryRun ? [] : config.services), skipReason);
+  const checking = waiter.watchlist.lookOnce(waiter.awaitedBy(dryRun ? [] : config.services), skipReason);
   if (dryRun) {
     const outcome = namesLeftOut(context).length > 0 ? 'degraded' : 'ready';
     const reason = 'dry run: the cluster is already running; muster up would start what is down';
-    return degradedWithout(context, { outcome, reason, advice: '' }, when, await checking);
+    return degradeIfUnmet(context, { outcome, reason, advice: '' }, when, await checking);
   }
 
-  const [unmet, ending] = await Promise.all([checking, startAndVerify(context, waits)]);
-  warnOfUnmet(context, waits.watchlist, when, unmet);
-  return degradedWithout(context, ending, when, unmet);
+  const [unmet, ending] = await Promise.all([checking, startAndVerify(context, waiter)]);
+  warnOfUnmet(context, waiter.watchlist, when, unmet);
+  return degradeIfUnmet(context, ending, when, unmet);
 }
 
-async function startAndVerify(context: RunContext, waits: Waits): Promise<Ending> {
-  using services = new ServiceStartSequence(context, waits);
+async function startAndVerify(context: RunContext, waiter: Waits): Promise<Ending> {
+  using services = new ServiceStartSequence(context, waiter);
   const failure = await services.start();
   return failure ?? (await services.verify());
 }
@@ -58,9 +58,9 @@ export function whenStarted(context: RunContext): OutsideStart {
   if (!earlier) return isBoot(context) ? 'before-muster' : 'earlier';
   if (earlier.isOver) return 'earlier';
 
-  const behind = behindTheGate(context.config);
+  const ofLaterServices = behindTheGate(context.config);
   const open = earlier.waits.filter(({ kind, toMs }) => kind === 'prerequisite' && toMs >= earlier.tookMs);
-  return open.some(({ name }) => !behind.has(name)) ? 'during-wait' : 'earlier';
+  return open.some(({ name }) => !ofLaterServices.has(name)) ? 'during-wait' : 'earlier';
 }
 
 /** Names the required prerequisites that a start has ignored. Only a wait proves that they were missing at that time. */
@@ -71,33 +71,33 @@ export function describeBypass(when: OutsideStart, names: readonly string[]): st
 }
 
 /** Returns those of the unmet prerequisites that should have kept the cluster down in this boot. */
-function bypassedOf({ config }: RunContext, when: OutsideStart, unmet: readonly string[]): string[] {
+function listBypassed({ config }: RunContext, when: OutsideStart, unmet: readonly string[]): string[] {
   if (when === 'earlier') return [];
-  const behind = behindTheGate(config);
-  const required = config.prerequisites.filter(({ name, required }) => required && !behind.has(name));
+  const ofLaterServices = behindTheGate(config);
+  const required = config.prerequisites.filter(({ name, required }) => required && !ofLaterServices.has(name));
   return required.map(({ name }) => name).filter(name => unmet.includes(name));
 }
 
 function warnOfUnmet(context: RunContext, watchlist: Watchlist, when: OutsideStart, unmet: readonly string[]): void {
-  const bypassed = bypassedOf(context, when, unmet);
+  const bypassed = listBypassed(context, when, unmet);
   const fact = when === 'during-wait' ? startedOutside : 'the cluster was already running';
   for (const name of unmet) {
     const message = `prerequisite ${name} is not met, but ${fact}: ${watchlist.observationOf(name).reason}`;
     const restore = `restore it, or remove it from the prerequisites file; see: muster check ${shellQuote(name)}`;
-    warn(context, 'unmet-while-up', message, bypassed.includes(name) ? findStarter : restore);
+    warn(context, 'unmet-while-up', message, bypassed.includes(name) ? findStarterRemedy : restore);
   }
 }
 
 /** Changes a good outcome to `degraded` if the cluster runs although some prerequisites are not met. */
-function degradedWithout(context: RunContext, ending: Ending, when: OutsideStart, unmet: readonly string[]): Ending {
+function degradeIfUnmet(context: RunContext, ending: Ending, when: OutsideStart, unmet: readonly string[]): Ending {
   const kinds = new Map(context.config.prerequisites.map(({ name, spec }) => [name, spec.kind]));
   // Ignore a failed check of corosync.conf, because a running corosync has already read a valid configuration.
   const missing = unmet.filter(name => kinds.get(name) !== 'corosync-config');
   if (missing.length === 0 || !endsWell(ending)) return ending;
 
-  const bypassed = bypassedOf(context, when, missing);
+  const bypassed = listBypassed(context, when, missing);
   const others = missing.filter(name => !bypassed.includes(name));
-  const [bypass, remedy] = bypassed.length > 0 ? [describeBypass(when, bypassed), findStarter] : [];
+  const [bypass, remedy] = bypassed.length > 0 ? [describeBypass(when, bypassed), findStarterRemedy] : [];
   const reason = clauses(ending.reason, bypass, listing('missing:', others));
   return { ...ending, outcome: 'degraded', reason, advice: clauses(ending.advice, seeMissing(missing), remedy) };
 }

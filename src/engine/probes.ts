@@ -38,12 +38,15 @@ export function probesOf(ports: Ports): Probes {
       return quorum.exitCode === notQuorate && hasWaitForAll(quorum);
     },
     async objectionToStop(signal) {
-      const [objections, look] = await Promise.all([objectionsToStop(ports, signal), lookAtResources(ports, signal)]);
-      const running = 'here' in look ? look.here.filter(({ agent }) => !agent.startsWith('stonith:')) : [];
+      const [objections, resources] = await Promise.all([
+        objectionsToStop(ports, signal),
+        lookAtResources(ports, signal),
+      ]);
+      const running = 'here' in resources ? resources.here.filter(({ agent }) => !agent.startsWith('stonith:')) : [];
       if (running.length > 0) return `resources run here: ${running.map(({ id }) => id).join(', ')}`;
       return objections[0]?.message;
     },
-    leaveStandby: signal => tryToLeave(ports, signal),
+    leaveStandby: signal => clearStandby(ports, signal),
   };
 }
 
@@ -56,13 +59,17 @@ export function readinessFor({ probes, config }: { probes: Probes; config: Confi
     const condition = probes.condition(service.ready, { initial: 250, factor: 1.5, every: 2000, jitter: false });
     return { every: condition.freshFor ?? 250, look: signal => condition.look(signal) };
   }
-  const known = probes.readiness(service.unit, { requireQuorum: config.stack.requireQuorum });
-  return known ?? { every: 250, look: () => Promise.resolve({ status: 'met', reason: 'active' }) };
+  const builtIn = probes.readiness(service.unit, { requireQuorum: config.stack.requireQuorum });
+  return builtIn ?? { every: 250, look: () => Promise.resolve({ status: 'met', reason: 'active' }) };
 }
 
 /** Checks the prerequisites once, in parallel, and describes the required ones that are not met. */
-export async function unmetOf(all: readonly Prerequisite[], probes: Probes, signal: AbortSignal): Promise<string[]> {
-  const checks = all.map(async ({ name, spec, polling, required }) => {
+export async function unmetOf(
+  prerequisites: readonly Prerequisite[],
+  probes: Probes,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const checks = prerequisites.map(async ({ name, spec, polling, required }) => {
     const { status, reason } = await probes.condition(spec, polling).look(signal);
     return required && status !== 'met' ? [`${name} (${reason})`] : [];
   });
@@ -71,7 +78,7 @@ export async function unmetOf(all: readonly Prerequisite[], probes: Probes, sign
 
 const timeout: Milliseconds = 10_000;
 const interval: Milliseconds = 250;
-const mostChecks = 20;
+const maxChecks = 20;
 
 type StandbyResult =
   | { readonly is: 'left'; readonly node: string }
@@ -81,10 +88,10 @@ type StandbyResult =
  * Takes this node out of standby by deleting pacemaker's permanent and transient `standby` attributes. Then confirms
  * the result with crm_mon.
  */
-async function tryToLeave(ports: Ports, signal: AbortSignal): Promise<StandbyResult | undefined> {
+async function clearStandby(ports: Ports, signal: AbortSignal): Promise<StandbyResult | undefined> {
   const node = await askNodeName(ports, signal);
   if (node === undefined) return { is: 'failed', reason: 'pacemaker does not report the name of this node' };
-  const before = await standbyOf(node, ports, signal);
+  const before = await queryStandby(node, ports, signal);
   if (before === false) return undefined;
   if (before !== true) return { is: 'failed', reason: before };
 
@@ -97,17 +104,17 @@ async function tryToLeave(ports: Ports, signal: AbortSignal): Promise<StandbyRes
   }
 
   for (let check = 1; ; check += 1) {
-    const now = await standbyOf(node, ports, signal);
+    const now = await queryStandby(node, ports, signal);
     if (now === false) return { is: 'left', node };
-    if (check === mostChecks)
+    if (check === maxChecks)
       return { is: 'failed', reason: now === true ? 'crm_mon still shows it there 5s later' : now };
     await ports.clock.sleep(interval, signal);
   }
 }
 
 /** Returns whether the node is in standby, or the reason why that cannot be known. */
-async function standbyOf(name: string, ports: Ports, signal: AbortSignal): Promise<boolean | string> {
+async function queryStandby(name: string, ports: Ports, signal: AbortSignal): Promise<boolean | string> {
   const view = await askCrmMon(ports, signal);
   if ('reason' in view) return view.reason;
-  return view.nodes.find(each => each.name === name)?.standby ?? `crm_mon does not list ${name}`;
+  return view.nodes.find(node => node.name === name)?.standby ?? `crm_mon does not list ${name}`;
 }

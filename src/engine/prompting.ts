@@ -24,7 +24,7 @@ import { clusterServiceNeededBy, requestWithoutCluster } from './start-without-c
 import { Stopped } from './stop-signal.ts';
 
 /** The prerequisite for which muster starts a unit or repeats an action. */
-interface Prompted {
+interface PrerequisiteHandle {
   /** Records why the start of the prerequisite's unit has failed, so that the prerequisite's status shows it. */
   readonly note: (text: string) => void;
   /**
@@ -40,9 +40,9 @@ interface Prompted {
  * The first pause before muster starts a prerequisite's failed unit again. The pauses stay within systemd's default
  * start limit, yet recovered storage is used within half a minute.
  */
-const firstPause: Milliseconds = 2000;
-const longestPause: Milliseconds = 10_000;
-const betweenActions: Milliseconds = 5000;
+const firstRetryDelayMs: Milliseconds = 2000;
+const maxRetryDelayMs: Milliseconds = 10_000;
+const actionIntervalMs: Milliseconds = 5000;
 
 /**
  * Repeats an action that helps a prerequisite, such as an iSCSI login and scan, until the signal aborts. It continues
@@ -51,12 +51,12 @@ const betweenActions: Milliseconds = 5000;
 export async function repeatAction(
   { ports }: RunContext,
   action: Action,
-  { isAwaited, signal }: Prompted,
+  { isAwaited, signal }: PrerequisiteHandle,
   isMet: boolean,
 ): Promise<void> {
   if (!isMet) await action(signal);
   for (;;) {
-    await ports.clock.sleep(betweenActions, signal);
+    await ports.clock.sleep(actionIntervalMs, signal);
     if (isAwaited()) await action(signal);
   }
 }
@@ -69,11 +69,12 @@ export async function repeatAction(
 export async function startPrerequisite(
   context: RunContext,
   toStart: UnitToStart,
-  prompted: Prompted,
+  prerequisite: PrerequisiteHandle,
 ): Promise<'would-start' | undefined> {
-  const started = await startOnce(context, toStart, prompted);
+  const started = await startOnce(context, toStart, prerequisite);
   if (started === 'would-start') return started;
-  if (isBoot(context)) startAfterFailures(context, toStart, prompted, started).catch(ignoreAbort(prompted.signal));
+  if (isBoot(context))
+    startAfterFailures(context, toStart, prerequisite, started).catch(ignoreAbort(prerequisite.signal));
   return undefined;
 }
 
@@ -81,33 +82,33 @@ export async function startPrerequisite(
 export async function startOnDemand(
   context: RunContext,
   toStart: UnitToStart,
-  prompted: Omit<Prompted, 'isAwaited'>,
+  prerequisite: Omit<PrerequisiteHandle, 'isAwaited'>,
 ): Promise<Job | 'would-start' | undefined> {
   // A CIB that muster cannot read must not keep the node down.
   const cib = await readCib(context.ports.files).catch(logError);
   const resources = cib?.resources ?? [];
-  if (!resources.flatMap(unitsOfResource).includes(toStart.unit)) return startOnce(context, toStart, prompted);
-  prompted.note(`muster does not start ${toStart.unit}, because it is a resource of the cluster`);
+  if (!resources.flatMap(unitsOfResource).includes(toStart.unit)) return startOnce(context, toStart, prerequisite);
+  prerequisite.note(`muster does not start ${toStart.unit}, because it is a resource of the cluster`);
   return undefined;
 }
 
 async function startAfterFailures(
   context: RunContext,
   toStart: UnitToStart,
-  prompted: Prompted,
-  first: Job | undefined,
+  prerequisite: PrerequisiteHandle,
+  firstJob: Job | undefined,
 ): Promise<void> {
-  const { signal } = prompted;
-  let job = first;
-  for (let pause = firstPause; ; pause = Math.min(longestPause, 2 * pause)) {
+  const { signal } = prerequisite;
+  let job = firstJob;
+  for (let pause = firstRetryDelayMs; ; pause = Math.min(maxRetryDelayMs, 2 * pause)) {
     const requestedAt = context.ports.clock.now();
     const ended = job?.ended.catch(logError);
     const end = ended && (await untilAborted(ended, signal));
-    await untilStartIsDue(context, toStart.unit, { requestedAt, end }, signal);
+    await waitUntilStartIsDue(context, toStart.unit, { requestedAt, end }, signal);
 
     do await context.ports.clock.sleep(pause, signal);
-    while (!prompted.isAwaited());
-    const started = await startOnce(context, toStart, prompted);
+    while (!prerequisite.isAwaited());
+    const started = await startOnce(context, toStart, prerequisite);
     job = started === 'would-start' ? undefined : started;
   }
 }
@@ -117,7 +118,7 @@ async function startAfterFailures(
  * there it also resolves after each deadline, as a restart would. That repeats a start that systemd has refused or
  * somebody has cancelled.
  */
-async function untilStartIsDue(
+async function waitUntilStartIsDue(
   context: RunContext,
   unit: string,
   { requestedAt, end }: { readonly requestedAt: Milliseconds; readonly end: JobEnd | undefined },
@@ -159,9 +160,9 @@ async function hasIsolatedSince({ ports, progress }: RunContext, since: Millisec
 async function startOnce(
   context: RunContext,
   { unit, look }: UnitToStart,
-  prompted: Omit<Prompted, 'isAwaited'>,
+  prerequisite: Omit<PrerequisiteHandle, 'isAwaited'>,
 ): Promise<Job | 'would-start' | undefined> {
-  const { note, signal } = prompted;
+  const { note, signal } = prerequisite;
   for (;;) {
     let isSent = false;
     try {
@@ -177,7 +178,7 @@ async function startOnce(
       else {
         if (facts.stopWhenUnneeded) await keepNeeded([facts.id], context.ports);
         isSent = true;
-        return await startUnit(context, facts, prompted);
+        return await startUnit(context, facts, prerequisite);
       }
     } catch (error) {
       if (signal.aborted || error instanceof Stopped) return undefined;
@@ -194,18 +195,18 @@ async function startOnce(
 async function startUnit(
   context: RunContext,
   facts: UnitFacts,
-  { note, signal }: Omit<Prompted, 'isAwaited'>,
+  { note, signal }: Omit<PrerequisiteHandle, 'isAwaited'>,
 ): Promise<Job | undefined> {
   const { name: unit } = facts;
   let request = await requestWithoutCluster(context, facts, signal);
   while ('refused' in request) {
-    const other = await stopInTheWay(context, request.refused);
-    if (other === undefined) {
+    const stoppingUnit = await stopInTheWay(context, request.refused);
+    if (stoppingUnit === undefined) {
       note(`muster could not start ${unit}, because ${judgeRefusal(unit, request.refused).detail}`);
       return undefined;
     }
-    note(`muster starts ${unit} as soon as ${other} has stopped`);
-    await hasStopped(context, other, Infinity, signal);
+    note(`muster starts ${unit} as soon as ${stoppingUnit} has stopped`);
+    await hasStopped(context, stoppingUnit, Infinity, signal);
     request = await requestWithoutCluster(context, facts, signal);
   }
 

@@ -18,9 +18,9 @@ import { apply, initialState } from './state.ts';
  * The pause between two tries of attrd_updater. It is short because the attributes should be set before pacemaker
  * places resources. pacemaker accepts them about 1.2 s after its start.
  */
-const interval: Milliseconds = 250;
-const patienceAtStart: Milliseconds = 60_000;
-const patienceAtEnd: Milliseconds = 5000;
+const retryIntervalMs: Milliseconds = 250;
+const startTimeoutMs: Milliseconds = 60_000;
+const endTimeoutMs: Milliseconds = 5000;
 const timeout: Milliseconds = 5000;
 
 type Published = Outcome | 'starting';
@@ -48,7 +48,7 @@ export class Publisher {
     if (event.type !== 'service-active' || event.unit !== pacemaker) return;
     this.#starting?.abort();
     this.#starting = new AbortController();
-    this.#writing = this.#publish('starting', patienceAtStart, this.#starting.signal);
+    this.#writing = this.#publish('starting', startTimeoutMs, this.#starting.signal);
   }
 
   /**
@@ -61,7 +61,7 @@ export class Publisher {
     await this.#writing;
     if (outcome === 'interrupted' || stop.signal.aborted || !isUp(unitStates.get(pacemaker))) return;
 
-    const reason = await this.#publish(outcome, patienceAtEnd, stop.signal);
+    const reason = await this.#publish(outcome, endTimeoutMs, stop.signal);
     if (reason === undefined) return;
     const message = `the result of this run could not be published, so muster status --cluster and location rules do not know it: ${reason}`;
     const remedy = 'make sure that this works: attrd_updater -n muster-outcome -Q; then: muster up';
@@ -72,18 +72,18 @@ export class Publisher {
    * Tries until all node attributes are written, unless attrd_updater cannot be run at all. Resolves with the reason of
    * a failure.
    */
-  async #publish(outcome: Published, patience: Milliseconds, signal: AbortSignal): Promise<string | undefined> {
+  async #publish(outcome: Published, timeoutMs: Milliseconds, signal: AbortSignal): Promise<string | undefined> {
     using trying = scope(signal, this.#finished);
-    const untilWritten = async () => {
+    const retryUntilWritten = async () => {
       for (;;) {
         const failed = await this.#write(outcome, trying.signal);
         if (!failed) return undefined;
         if (failed.spawnError !== undefined) return `attrd_updater cannot be run (${failed.spawnError})`;
-        await this.#ports.clock.sleep(interval, trying.signal);
+        await this.#ports.clock.sleep(retryIntervalMs, trying.signal);
       }
     };
 
-    const reason = await within(untilWritten(), patience, this.#ports.clock, signal).catch(logError);
+    const reason = await within(retryUntilWritten(), timeoutMs, this.#ports.clock, signal).catch(logError);
     return reason === timedOut ? "pacemaker's attribute daemon did not accept them within 5s" : reason;
   }
 
@@ -92,9 +92,9 @@ export class Publisher {
     const unmet = this.#state.prerequisites.rows().filter(({ status }) => status !== 'met');
     // An unmet prerequisite sets the attribute `muster-degraded` only if it comes before corosync. A later service's
     // prerequisite may depend on a cluster resource, which location rules might keep off a degraded node.
-    const lacksOwn = unmet.some(({ planned }) => planned.requiredBy.length === 0);
+    const lacksClusterPrerequisite = unmet.some(({ planned }) => planned.requiredBy.length === 0);
     const failed = this.#state.services.rows().some(({ status }) => status === 'failed');
-    const isDegraded = lacksOwn || (outcome === 'degraded' && (failed || unmet.length === 0));
+    const isDegraded = lacksClusterPrerequisite || (outcome === 'degraded' && (failed || unmet.length === 0));
     const waited = outcome === 'starting' ? undefined : this.#describeWait?.(this.#state);
     const values = {
       // Location rules use the degraded attribute to keep resources off this node, so it is written first.

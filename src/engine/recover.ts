@@ -25,7 +25,7 @@ export const patience: Milliseconds = 30_000;
  * After dc-deadtime has passed, pacemaker gets this long to elect its coordinating node (DC) before muster considers it
  * broken.
  */
-const afterDeadtime: Milliseconds = 10_000;
+const electionGraceMs: Milliseconds = 10_000;
 
 /** A service that is active and does not work. */
 export interface Trouble {
@@ -55,26 +55,26 @@ export async function findTroubles(config: Config, ports: Ports, signal: AbortSi
   const corosyncIsMissing = units.includes(corosync) && !isActive(corosync) && isActive(pacemaker);
 
   const withoutQuorum = { ...config, stack: { ...config.stack, requireQuorum: false } };
-  const troublesOf = async (service: Service): Promise<Trouble[]> => {
+  const checkService = async (service: Service): Promise<Trouble[]> => {
     const { unit } = service;
     if (!isActive(unit) || (corosyncIsMissing && unit === pacemaker)) return [];
 
     const readiness = readinessFor({ config: withoutQuorum, probes: probesOf(ports) }, service);
     const giveUpAt = ports.clock.now() + patience;
     for (;;) {
-      const look = await readiness.look(signal);
-      if (look.status === 'met') return [];
-      if (await isStalled(unit, ports.files)) return [{ unit, reason: look.reason, stalled: true }];
+      const result = await readiness.look(signal);
+      if (result.status === 'met') return [];
+      if (await isStalled(unit, ports.files)) return [{ unit, reason: result.reason, stalled: true }];
       if (ports.clock.now() >= giveUpAt) {
-        if (unit === pacemaker && (await waitsForPeers(look, ports))) return [];
+        if (unit === pacemaker && (await waitsForPeers(result, ports))) return [];
         // Never restart a service that cannot be checked.
-        return look.status === 'unknown' ? [] : [{ unit, reason: look.reason, stalled: false }];
+        return result.status === 'unknown' ? [] : [{ unit, reason: result.reason, stalled: false }];
       }
       await ports.clock.sleep(readiness.every, signal);
     }
   };
 
-  return { troubles: (await Promise.all(config.services.map(troublesOf))).flat(), corosyncIsMissing };
+  return { troubles: (await Promise.all(config.services.map(checkService))).flat(), corosyncIsMissing };
 }
 
 /**
@@ -85,7 +85,7 @@ async function waitsForPeers({ reasonCode }: Observation, { systemd, files, cloc
   if (reasonCode !== 'no-dc') return false;
   const [cib, { activeEnterAt }] = await Promise.all([readCib(files).catch(logError), systemd.unit(pacemaker)]);
   const deadtime = pacemakerTime(cib?.options.get('dc-deadtime') ?? '') ?? 0;
-  return clock.now() - activeEnterAt < deadtime + afterDeadtime;
+  return clock.now() - activeEnterAt < deadtime + electionGraceMs;
 }
 
 /**
@@ -93,11 +93,13 @@ async function waitsForPeers({ reasonCode }: Observation, { systemd, files, cloc
  * required one. pcsd is stopped only if it is broken itself.
  */
 export function toRestart({ services }: Config, troubles: readonly Trouble[]): string[] {
-  const isBroken = ({ unit }: Service) => troubles.some(trouble => trouble.unit === unit);
+  const isBroken = ({ unit }: Service) => troubles.some(unhealthy => unhealthy.unit === unit);
   // Only a broken required service makes muster stop the later services too, because none depends on an optional one.
   const first = services.findIndex(service => service.required && !service.evenIfHeld && isBroken(service));
-  const goesAlong = (service: Service, index: number) => !service.evenIfHeld && first !== -1 && index >= first;
-  return services.filter((service, index) => isBroken(service) || goesAlong(service, index)).map(({ unit }) => unit);
+  const followsBroken = (service: Service, index: number) => !service.evenIfHeld && first !== -1 && index >= first;
+  return services
+    .filter((service, index) => isBroken(service) || followsBroken(service, index))
+    .map(({ unit }) => unit);
 }
 
 /**
@@ -144,20 +146,20 @@ export async function goOn(unit: string, { commands }: Ports, signal: AbortSigna
  * The assumed time that corosync needs to rebuild its membership, if it does not report its token and consensus
  * timeouts. A default two-node cluster needs 6.6 s.
  */
-const usualRingTime: Milliseconds = 10_000;
+const defaultRebuildTimeMs: Milliseconds = 10_000;
 
 /**
  * Returns how long the services may report outdated states after they were suspended. That lasts until corosync has
  * rebuilt its membership. In one test, a node that its peer was fencing called itself online for 3 s.
  */
 export async function ringTime({ commands }: Pick<Ports, 'commands'>, signal: AbortSignal): Promise<Milliseconds> {
-  const asked = ['token', 'consensus'].map(async name => {
+  const queries = ['token', 'consensus'].map(async name => {
     const argv = ['corosync-cmapctl', '-g', `runtime.config.totem.${name}`];
     const { exitCode, stdout } = await commands.run(argv, { timeout: 5000, signal });
     return exitCode === 0 ? Number(/=\s*(\d+)\s*$/.exec(stdout)?.[1]) : NaN;
   });
-  const [token = NaN, consensus = NaN] = await Promise.all(asked);
-  return Number.isNaN(token + consensus) ? usualRingTime : token + consensus;
+  const [token = NaN, consensus = NaN] = await Promise.all(queries);
+  return Number.isNaN(token + consensus) ? defaultRebuildTimeMs : token + consensus;
 }
 
 export async function pacemakerIsUp({ systemd }: Pick<Ports, 'systemd'>): Promise<boolean> {

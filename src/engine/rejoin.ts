@@ -20,16 +20,16 @@ import { isDown } from './stop-in-order.ts';
  * muster waits this long for muster-guard.service to record a start or stop of the cluster. That exceeds the unit's own
  * timeout.
  */
-const guardSettles: Milliseconds = 35_000;
+const guardTimeoutMs: Milliseconds = 35_000;
 /**
  * muster waits this long for a start or stop of corosync that somebody else has requested. It matches the 90 s timeout
  * of corosync.service.
  */
-const corosyncSettles: Milliseconds = 90_000;
+const corosyncTimeoutMs: Milliseconds = 90_000;
 /**
  * muster waits only this long for file access in /var/lib/muster/guard, so that a hanging disk does not block the boot.
  */
-const diskLimit: Milliseconds = 20_000;
+const diskTimeoutMs: Milliseconds = 20_000;
 
 /**
  * Returns the outcome `held` if this node may not rejoin by itself after a crash. Returns undefined if it may, or if
@@ -39,13 +39,18 @@ export async function heldByGuard(context: RunContext): Promise<Ending | undefin
   const { guard, ports, dryRun, stop } = context;
   const { rejoin } = context.config;
   if (!guard || !usesGuard(rejoin) || stackOf(context) !== 'down') return undefined;
-  const hasSettled = await comesToRest(context);
+  const hasSettled = await waitUntilGuardSettles(context);
   if (!hasSettled || stackOf(context) !== 'down') return undefined;
 
-  const answer = await within(dryRun ? guard.look() : guard.enter(), diskLimit, ports.clock, stop.signal);
+  const answer = await within(dryRun ? guard.look() : guard.enter(), diskTimeoutMs, ports.clock, stop.signal);
   const advice = `see what is wrong with the disk: findmnt -T ${guardFolder}`;
-  const hangs = inDoubt(rejoin, `${guardFolder} did not answer within 20s: its disk hangs`, advice, 'then: muster up');
-  const { held, trouble, hasCrashed } = answer === timedOut ? hangs : answer;
+  const answerIfDiskHangs = inDoubt(
+    rejoin,
+    `${guardFolder} did not answer within 20s: its disk hangs`,
+    advice,
+    'then: muster up',
+  );
+  const { held, trouble, hasCrashed } = answer === timedOut ? answerIfDiskHangs : answer;
   if (held) return { outcome: 'held', ...held, culprit: guardUnit };
 
   if (trouble !== undefined) {
@@ -57,7 +62,7 @@ export async function heldByGuard(context: RunContext): Promise<Ending | undefin
   // Delay the start by `rejoin: pause` even if it is unknown whether the node crashed. If a fenced node returns before
   // its peers have confirmed the fencing, its pacemaker shuts down again.
   if (hasCrashed === false || rejoin.pause === 0 || dryRun) return undefined;
-  const delay = Math.ceil(rejoin.pause - (await sinceBoot(ports)));
+  const delay = Math.ceil(rejoin.pause - (await readTimeSinceBoot(ports)));
   if (delay > 0) {
     context.progress.pausedUntil = ports.clock.now() + delay;
     context.emit({ type: 'stack-paused', delay });
@@ -69,17 +74,18 @@ export async function heldByGuard(context: RunContext): Promise<Ending | undefin
  * Waits until muster-guard.service is inactive or the cluster is up, because only then does its marker file `running`
  * prove a crash. Returns false if somebody else's start of corosync is still in progress at the time limit.
  */
-async function comesToRest(context: RunContext): Promise<boolean> {
+async function waitUntilGuardSettles(context: RunContext): Promise<boolean> {
   const { unitStates, wakeup, ports, stop } = context;
   await unitStates.follow([guardUnit]);
 
-  let giveUpAt = ports.clock.now() + corosyncSettles + guardSettles;
+  let giveUpAt = ports.clock.now() + corosyncTimeoutMs + guardTimeoutMs;
   for (;;) {
     const guard = unitStates.get(guardUnit);
-    const own = unitStates.get(corosync);
+    const corosyncState = unitStates.get(corosync);
     if (guard?.loadState !== 'loaded' || isInactive(guard) || stackOf(context) !== 'down') return true;
-    if (!own || isDown(own)) giveUpAt = Math.min(giveUpAt, ports.clock.now() + guardSettles);
-    if (ports.clock.now() >= giveUpAt) return own?.activeState !== 'activating' && own?.job?.type !== 'start';
+    if (!corosyncState || isDown(corosyncState)) giveUpAt = Math.min(giveUpAt, ports.clock.now() + guardTimeoutMs);
+    if (ports.clock.now() >= giveUpAt)
+      return corosyncState?.activeState !== 'activating' && corosyncState?.job?.type !== 'start';
     await wakeup.next(ports.clock, giveUpAt, stop.signal);
   }
 }
@@ -87,7 +93,7 @@ async function comesToRest(context: RunContext): Promise<boolean> {
 /**
  * Returns the time since boot as the age of process 1, because a container's uptime counts from the boot of its host.
  */
-async function sinceBoot({ files, clock }: Ports): Promise<Milliseconds> {
+async function readTimeSinceBoot({ files, clock }: Ports): Promise<Milliseconds> {
   const read = (path: string) => files.read(path).catch(logError);
   const [uptime = '', stat = ''] = await Promise.all([read('/proc/uptime'), read('/proc/1/stat')]);
   // proc_pid_stat(5): starttime is the 20th field after the name, in hundredths of a second.
@@ -103,7 +109,7 @@ async function sinceBoot({ files, clock }: Ports): Promise<Milliseconds> {
  * the end of the run by at most 20 s.
  */
 export async function leaveGuard({ guard, ports, dryRun, finished }: RunContext): Promise<void> {
-  if (guard && !dryRun) await within(guard.leave(), diskLimit, ports.clock, finished);
+  if (guard && !dryRun) await within(guard.leave(), diskTimeoutMs, ports.clock, finished);
 }
 
 /**
@@ -122,8 +128,8 @@ export async function watchOver(context: RunContext): Promise<void> {
   // Start muster-guard.service only if it is enabled, because systemd would otherwise stop it again at once. The
   // message `guard-missing` reports that case.
   if (unit.loadState !== 'loaded' || unit.unitFileState !== 'enabled') return;
-  const hasFinished = await hasWrittenMark(context, unit);
-  const reason = hasFinished ? await checkMark(context, guard) : await startGuard(context);
+  const hasFinished = await waitUntilMarkerWritten(context, unit);
+  const reason = hasFinished ? await checkMarker(context, guard) : await startGuard(context);
   if (reason === undefined) return;
 
   const severity = config.rejoin.afterUncleanShutdown === 'hold' ? 'error' : 'warning';
@@ -133,9 +139,9 @@ export async function watchOver(context: RunContext): Promise<void> {
 }
 
 /** True if muster-guard.service has ended well. With Type=simple it is active while it still writes, so this waits. */
-async function hasWrittenMark({ ports, stop }: RunContext, atFirst: UnitState): Promise<boolean> {
-  const giveUpAt = ports.clock.now() + diskLimit;
-  let state = atFirst;
+async function waitUntilMarkerWritten({ ports, stop }: RunContext, initialState: UnitState): Promise<boolean> {
+  const giveUpAt = ports.clock.now() + diskTimeoutMs;
+  let state = initialState;
   while (state.subState === 'running' && ports.clock.now() < giveUpAt) {
     await ports.clock.sleep(50, stop.signal);
     state = await ports.systemd.unit(guardUnit);
@@ -144,12 +150,12 @@ async function hasWrittenMark({ ports, stop }: RunContext, atFirst: UnitState): 
 }
 
 /** Returns undefined if muster-guard.service has written its marker file `running`. Otherwise describes the problem. */
-async function checkMark({ ports, stop }: RunContext, guard: RejoinGuard): Promise<string | undefined> {
+async function checkMarker({ ports, stop }: RunContext, guard: RejoinGuard): Promise<string | undefined> {
   const reading = guard.isMarked().then(
     isMarked => (isMarked ? undefined : `its record in ${guardFolder} is missing`),
     (error: unknown) => `its record cannot be read: ${messageOf(error)}`,
   );
-  const problem = await within(reading, diskLimit, ports.clock, stop.signal);
+  const problem = await within(reading, diskTimeoutMs, ports.clock, stop.signal);
   return problem === timedOut ? `${guardFolder} does not answer` : problem;
 }
 
@@ -157,8 +163,8 @@ async function checkMark({ ports, stop }: RunContext, guard: RejoinGuard): Promi
 async function startGuard(context: RunContext): Promise<string | undefined> {
   const request = await requestStart(context, guardUnit);
   if ('refused' in request) return `systemd refused to start it: ${request.refused.message}`;
-  const ended = await within(request.job.ended, guardSettles, context.ports.clock, context.stop.signal);
+  const ended = await within(request.job.ended, guardTimeoutMs, context.ports.clock, context.stop.signal);
   if (ended === timedOut) return 'it does not finish';
-  const hasFinished = await hasWrittenMark(context, ended.unit);
+  const hasFinished = await waitUntilMarkerWritten(context, ended.unit);
   return hasFinished ? undefined : `it could not write its record: journalctl -b -u ${guardUnit}`;
 }

@@ -11,8 +11,8 @@ import { sameContent, type Watchlist } from './watchlist.ts';
  * Returns which of the keys `services` and `stack` differ in a reloaded muster.yaml. A run cannot apply those, because
  * it read the services from systemd when it began.
  */
-export function changedFixedKeys(before: Config, now: Config): string[] {
-  return (['services', 'stack'] as const).filter(key => !sameContent(before[key], now[key]));
+export function changedFixedKeys(before: Config, current: Config): string[] {
+  return (['services', 'stack'] as const).filter(key => !sameContent(before[key], current[key]));
 }
 
 /**
@@ -29,11 +29,11 @@ export function reload(context: RunContext, watchlist: Watchlist, config: Config
   }
 
   context.config = config;
-  const old = new Map(before.prerequisites.map(each => [each.name, each]));
-  const now = new Map(config.prerequisites.map(each => [each.name, each]));
-  const added = [...now.keys()].filter(name => !old.has(name));
-  const changed = [...now.keys()].filter(name => old.has(name) && !sameContent(old.get(name), now.get(name)));
-  const removed = [...old.keys()].filter(name => !now.has(name));
+  const old = new Map(before.prerequisites.map(prerequisite => [prerequisite.name, prerequisite]));
+  const current = new Map(config.prerequisites.map(prerequisite => [prerequisite.name, prerequisite]));
+  const added = [...current.keys()].filter(name => !old.has(name));
+  const changed = [...current.keys()].filter(name => old.has(name) && !sameContent(old.get(name), current.get(name)));
+  const removed = [...old.keys()].filter(name => !current.has(name));
 
   emit({ type: 'config-reloaded', ...describePlan(config), added, changed, removed });
   for (const name of removed) {
@@ -43,10 +43,10 @@ export function reload(context: RunContext, watchlist: Watchlist, config: Config
 }
 
 export function describePlan(config: Config): RunPlan {
-  const behind = behindTheGate(config);
+  const ofLaterServices = behindTheGate(config);
   const optional = config.services.filter(({ required }) => !required).map(({ unit }) => unit);
   const prerequisites = config.prerequisites.map(({ name, description, implicit, spec, required, timeout, after }) => {
-    const requiredBy = behind.get(name) ?? [];
+    const requiredBy = ofLaterServices.get(name) ?? [];
     const isForOptional = requiredBy.length > 0 && requiredBy.every(unit => optional.includes(unit));
     return {
       name,
@@ -67,7 +67,7 @@ export function describePlan(config: Config): RunPlan {
  * The minimum deadline after systemd has restarted muster. On a busy node a check may outlast a short deadline, and the
  * node would then never start.
  */
-const leastDeadline: Milliseconds = 600_000;
+const minDeadlineMs: Milliseconds = 600_000;
 
 /**
  * If systemd has restarted muster, this drops the timeouts of corosync's required prerequisites and raises a short
@@ -75,15 +75,17 @@ const leastDeadline: Milliseconds = 600_000;
  */
 export function withRelaxedTimeouts(config: Config, run: RunSettings): Config {
   if (!isRestarted(run)) return config;
-  const behind = behindTheGate(config);
-  const prerequisites = config.prerequisites.map(each =>
-    each.required && !behind.has(each.name) ? { ...each, timeout: undefined } : each,
+  const ofLaterServices = behindTheGate(config);
+  const prerequisites = config.prerequisites.map(prerequisite =>
+    prerequisite.required && !ofLaterServices.has(prerequisite.name)
+      ? { ...prerequisite, timeout: undefined }
+      : prerequisite,
   );
-  return { ...config, deadline: Math.max(config.deadline, leastDeadline), prerequisites };
+  return { ...config, deadline: Math.max(config.deadline, minDeadlineMs), prerequisites };
 }
 
 /** After `systemctl daemon-reload`, systemd gives muster.service one hour, and that has to cover the start too. */
-const longestWait: Milliseconds = 50 * 60_000;
+const maxWaitMs: Milliseconds = 50 * 60_000;
 
 /**
  * True if a restarted run may wait for one more deadline. So each invocation waits up to twice as long as all before it.
@@ -91,5 +93,5 @@ const longestWait: Milliseconds = 50 * 60_000;
 export function mayRenew(context: RunContext, renewedBy: Milliseconds): boolean {
   const { config, identity, progress } = context;
   if (!isRestarted(context) || !progress.isUntouched) return false;
-  return renewedBy + 2 * config.deadline <= Math.min(longestWait, 2 * (identity.attempt?.triedMs ?? 0));
+  return renewedBy + 2 * config.deadline <= Math.min(maxWaitMs, 2 * (identity.attempt?.triedMs ?? 0));
 }

@@ -24,18 +24,18 @@ export async function run(request: RunRequest): Promise<RunResult> {
   const { context, diagnostics, queue } = activeRun;
 
   // These steps run once, unless the stack fails and `stack.attempts` allows another attempt.
-  const lastEnding = await runStackAttempts(activeRun, async waits => {
-    const wait = await waitForPrerequisites(context, waits, diagnostics);
+  const lastEnding = await runStackAttempts(activeRun, async waiter => {
+    const wait = await waitForPrerequisites(context, waiter, diagnostics);
     if (wait.is === 'ended') return wait.ending;
-    if (wait.is === 'started-elsewhere') return completeOutsideStart(context, waits, wait.stack, wait.when);
+    if (wait.is === 'started-elsewhere') return completeOutsideStart(context, waiter, wait.stack, wait.when);
 
-    using services = new ServiceStartSequence(context, waits);
+    using services = new ServiceStartSequence(context, waiter);
     diagnostics.scheduleSetUpCheck(slowStartMs, services.finished);
     const failure = await services.start();
     if (failure) return failure;
 
     const ending = await services.verify();
-    if (endsWell(ending)) await warnIfGivenUpTooSoon(context, queue.keptBoot, waits.missing);
+    if (endsWell(ending)) await warnIfGivenUpTooSoon(context, queue.keptBoot, waiter.missing);
     return ending;
   });
 

@@ -15,14 +15,14 @@ import type { RunContext } from './context.ts';
  */
 export async function whySbdCannotStart(
   context: RunContext,
-  down: readonly UnitState[],
+  inactiveDependencies: readonly UnitState[],
   since: Date,
 ): Promise<string | undefined> {
-  const failed = down.find(({ id, activeState }) => sbds.includes(id) && activeState === 'failed');
+  const failed = inactiveDependencies.find(({ id, activeState }) => sbds.includes(id) && activeState === 'failed');
   if (failed === undefined) return undefined;
   const { ports, stop } = context;
   const sbd = await ports.systemd.details(failed.id);
-  if (sbd.service?.result === 'timeout') return whyAlwaysLate(context, sbd);
+  if (sbd.service?.result === 'timeout') return explainStartTimeout(context, sbd);
 
   // Round the time down, because sbd starts with corosync and may have failed just before pacemaker's attempt began.
   const argv = await strayLinesCommand(sbd, secondsOf(since), ports);
@@ -31,7 +31,7 @@ export async function whySbdCannotStart(
   return isKeptOut ? 'its disk holds a fencing message for this node' : undefined;
 }
 
-async function whyAlwaysLate({ ports, stop }: RunContext, { service }: UnitDetails): Promise<string | undefined> {
+async function explainStartTimeout({ ports, stop }: RunContext, { service }: UnitDetails): Promise<string | undefined> {
   const { values } = await daemonSettings('sbd', ports.files).catch(logErrorAndUse(noSettings));
   const setting = startDelayOf(values);
   const delay = setting === 'msgwait' ? await askMsgwait(values, ports.commands, stop.signal) : setting;

@@ -11,8 +11,8 @@ import type { Ending } from './ending.ts';
 export type Failure = { readonly detail: string } & Pick<Ending, 'reasonCode' | 'hopeless'>;
 
 export function withOwnWords(detail: string, unit: string, log: readonly string[]): string {
-  const words = ownWords(unit, log);
-  return words === undefined ? detail : `${detail}: ${words}`;
+  const exitReason = ownWords(unit, log);
+  return exitReason === undefined ? detail : `${detail}: ${exitReason}`;
 }
 
 /**
@@ -31,8 +31,8 @@ export function hasFallen(state: UnitState | undefined): boolean {
 export function describeFall(unit: UnitDetails): Failure {
   const { code, fact } = whyServiceDown(unit);
   const end = code === 'unit-down' ? 'went down without an error' : fact;
-  const lived = unit.activeExitAt - unit.activeEnterAt;
-  const detail = lived > 0 ? `it was up for ${formatDuration(lived)}, then it ${end}` : `it ${end}`;
+  const uptimeMs = unit.activeExitAt - unit.activeEnterAt;
+  const detail = uptimeMs > 0 ? `it was up for ${formatDuration(uptimeMs)}, then it ${end}` : `it ${end}`;
   if (code === 'ended-for-good') return { detail, reasonCode: code, hopeless: true };
   return { detail, hopeless: unit.activeState === 'inactive' && unit.service?.result === 'success' };
 }

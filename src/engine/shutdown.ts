@@ -18,7 +18,7 @@ export function stopAtShutdown({ unitStates, stop }: RunContext): void {
 }
 
 /** muster waits this long for systemd to say whether the system is shutting down. */
-const answerLimit: Milliseconds = 250;
+const queryTimeoutMs: Milliseconds = 250;
 
 /**
  * Asks systemd whether the system is shutting down, and stops the run if so. At a shutdown, SIGTERM arrives before the
@@ -31,12 +31,12 @@ export async function noticeShutdown({ ports, stop, finished }: RunContext): Pro
     if (state !== 'starting') return state === 'stopping';
     return (await ports.systemd.list(['shutdown.target'])).some(({ job }) => job?.type === 'start');
   };
-  const answer = await within(isStopping(), answerLimit, ports.clock, finished).catch(logErrorAndUse(false));
+  const answer = await within(isStopping(), queryTimeoutMs, ports.clock, finished).catch(logErrorAndUse(false));
   // Late in a shutdown, D-Bus is gone and systemd cannot answer. Process 1 is then named systemd-shutdown, so check
   // that name too.
-  const firstProcess = () => ports.files.read('/proc/1/comm').catch(logError);
-  const goesDown = answer === true || (await firstProcess())?.startsWith('systemd-shutdow');
-  if (goesDown && !finished.aborted) stop.request('shutdown');
+  const readInitName = () => ports.files.read('/proc/1/comm').catch(logError);
+  const isShuttingDown = answer === true || (await readInitName())?.startsWith('systemd-shutdow');
+  if (isShuttingDown && !finished.aborted) stop.request('shutdown');
 }
 
 /**

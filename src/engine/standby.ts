@@ -13,16 +13,16 @@ export async function leaveStandby(context: RunContext, signal: AbortSignal): Pr
   const { config, ports, probes, emit, progress } = context;
   if (config.stack.standby === 'keep' || !progress.started.has(pacemaker)) return false;
 
-  const left = await probes.leaveStandby(signal);
-  if (!left) return false;
-  if (left.is === 'failed') {
-    const message = `muster could not take this node out of standby, so it runs no resources: ${left.reason}`;
+  const result = await probes.leaveStandby(signal);
+  if (!result) return false;
+  if (result.is === 'failed') {
+    const message = `muster could not take this node out of standby, so it runs no resources: ${result.reason}`;
     warn(context, 'standby-kept', message, await forThisNode('do it by hand: pcs node unstandby', ports.files));
     return false;
   }
 
-  const message = `this node (${left.node}) was in standby, and muster took it out because of standby: ${config.stack.standby} in the prerequisites file`;
-  const toKeep = `to keep a node in standby over a start, write standby: keep, or after the start: pcs node standby ${shellQuote(left.node)}`;
+  const message = `this node (${result.node}) was in standby, and muster took it out because of standby: ${config.stack.standby} in the prerequisites file`;
+  const toKeep = `to keep a node in standby over a start, write standby: keep, or after the start: pcs node standby ${shellQuote(result.node)}`;
   const remedy = await forThisNode(`nothing to do; ${toKeep}`, ports.files);
   emit({ type: 'finding', finding: { code: 'standby-left', severity: 'note', message, remedy } });
   return true;

@@ -24,39 +24,39 @@ export class ServiceStartSequence implements Disposable {
   readonly finished: AbortSignal;
   readonly #scope: Disposable;
   readonly #context: RunContext;
-  readonly #waits: Waits;
+  readonly #waiter: Waits;
   readonly #verification: Verification;
   readonly #results: StartResults;
   #joint: JointStart | undefined;
   /** The reason why a required service did not start. */
   #startFailure: Ending | undefined;
 
-  constructor(context: RunContext, waits: Waits) {
+  constructor(context: RunContext, waiter: Waits) {
     const lifetime = scope(context.finished);
     this.finished = lifetime.signal;
     this.#scope = lifetime;
     this.#context = context;
-    this.#waits = waits;
+    this.#waiter = waiter;
     this.#verification = new Verification(context, lifetime.signal);
-    this.#results = new StartResults(context, waits);
+    this.#results = new StartResults(context, waiter);
   }
 
   /** Starts the services. Returns a failure only if it leaves nothing to verify; `verify` reports any other. */
   async start(): Promise<Ending | undefined> {
     const context = this.#context;
-    const waits = this.#waits;
-    const downBelow = await downBelowPacemaker(context);
-    if (downBelow) {
-      await waits.queue.letThrough(managerOf(context.config));
-      return downBelow;
+    const waiter = this.#waiter;
+    const stackFailure = await failIfDownBelowPacemaker(context);
+    if (stackFailure) {
+      await waiter.queue.letThrough(managerOf(context.config));
+      return stackFailure;
     }
 
-    if (JointStart.isPossible(context)) this.#joint = new JointStart(context, waits.queue);
+    if (JointStart.isPossible(context)) this.#joint = new JointStart(context, waiter.queue);
     const failure = await this.#startUntilFailure(this.#joint?.order ?? context.config.services);
     if (failure && leavesCorosyncAlone(context)) return failure;
 
     this.#verifyPrevious();
-    this.#startFailure = await startTheRest(context, waits, failure);
+    this.#startFailure = await startWaitingUnits(context, waiter, failure);
     return undefined;
   }
 
@@ -75,14 +75,14 @@ export class ServiceStartSequence implements Disposable {
 
   async #startUntilFailure(services: readonly Service[]): Promise<Ending | undefined> {
     const context = this.#context;
-    const waits = this.#waits;
+    const waiter = this.#waiter;
     for (const service of services) {
       const notLoaded = unusableEnding(service.unit, context.unitStates.get(service.unit));
-      if (waits.waitsFor(service)) this.#verifyPrevious();
-      const blocked = notLoaded ? undefined : await waits.beforeStart(service, this.#verification);
+      if (waiter.waitsFor(service)) this.#verifyPrevious();
+      const blocked = notLoaded ? undefined : await waiter.beforeStart(service, this.#verification);
       if (blocked) return blocked;
 
-      const start = new Start(context, service, waits, this.#joint);
+      const start = new Start(context, service, waiter, this.#joint);
       const starting = start.run();
       this.#verifyPrevious(starting);
       const failure = this.#results.add(start, await starting, notLoaded);
@@ -100,7 +100,7 @@ export class ServiceStartSequence implements Disposable {
  * Starts the units that wait for the services. The daemons that a file leaves out start even after a `failure`. Returns
  * the run's result if it has failed, or if somebody has stopped the cluster meanwhile.
  */
-async function startTheRest(
+async function startWaitingUnits(
   context: RunContext,
   { queue, stopRequests }: Waits,
   failure: Ending | undefined,
@@ -122,15 +122,15 @@ class StartResults {
   /** The active services whose verification has not begun. */
   readonly unverified: Start[] = [];
   readonly #context: RunContext;
-  readonly #waits: Waits;
+  readonly #waiter: Waits;
   /** The optional services that did not start. */
-  readonly #lacking: FailedService[] = [];
+  readonly #failedOptional: FailedService[] = [];
   /** The failure to report for the first required service after pacemaker that is masked or missing. */
   #unusable: Ending | undefined;
 
-  constructor(context: RunContext, waits: Waits) {
+  constructor(context: RunContext, waiter: Waits) {
     this.#context = context;
-    this.#waits = waits;
+    this.#waiter = waiter;
   }
 
   /**
@@ -141,11 +141,11 @@ class StartResults {
     const { service } = start;
     switch (result.is) {
       case 'active':
-        this.#waits.afterStart(service);
+        this.#waiter.afterStart(service);
         this.unverified.push(start);
         return undefined;
       case 'finished':
-        this.#waits.afterStart(service);
+        this.#waiter.afterStart(service);
         this.#context.emit({ type: 'service-ready', unit: service.unit, detail: 'finished' });
         return undefined;
       case 'failed':
@@ -155,7 +155,7 @@ class StartResults {
 
   #addFailure(service: Service, failure: FailedService, notLoaded: Ending | undefined): Ending | undefined {
     if (!service.required) {
-      this.#lacking.push(failure);
+      this.#failedOptional.push(failure);
       return undefined;
     }
 
@@ -175,8 +175,8 @@ class StartResults {
     // If one service has failed its readiness check and another did not start, report the first. It may be the reason
     // why the later one did not start.
     const failure = failed.find(({ unit }) => required.includes(unit))?.ending ?? startFailure ?? this.#unusable;
-    if (failure) return besideTheCluster(context, failure);
-    return { ...goodEnding(context, this.#waits, [...this.#lacking, ...failed]), obstacles };
+    if (failure) return adaptAdviceToRunningCluster(context, failure);
+    return { ...describeSuccess(context, this.#waiter, [...this.#failedOptional, ...failed]), obstacles };
   }
 }
 
@@ -225,21 +225,21 @@ function leavesCorosyncAlone({ config, unitStates, progress }: RunContext): bool
  * Reports a failure if pacemaker was already running but a required service before it, such as corosync, is down.
  * muster starts nothing in such a cluster.
  */
-async function downBelowPacemaker(context: RunContext): Promise<Ending | undefined> {
+async function failIfDownBelowPacemaker(context: RunContext): Promise<Ending | undefined> {
   const { config, unitStates, emit, progress } = context;
   const manager = managerOf(config);
   if (context.recover || !isUp(unitStates.get(manager))) return undefined;
 
-  const place = unitsOf(config).indexOf(manager);
+  const managerIndex = unitsOf(config).indexOf(manager);
   const down = config.services
-    .slice(0, place)
+    .slice(0, managerIndex)
     .find(({ unit, required }) => required && !isUp(unitStates.get(unit)))?.unit;
   if (down === undefined) return undefined;
 
   const detail = `it is ${unitStates.get(down)?.activeState ?? 'down'} although ${manager} is active; muster restarts nothing in a cluster that was already running`;
   progress.handled.add(down);
   emit({ type: 'service-failed', unit: down, detail, log: [] });
-  if (config.services[place]) await new Start(context, config.services[place]).run();
+  if (config.services[managerIndex]) await new Start(context, config.services[managerIndex]).run();
 
   const reason = `${down} does not work, because ${detail}`;
   const advice = `find out why it went down and whether this node may rejoin: journalctl -b -u ${shellQuote(down)}`;
@@ -250,25 +250,31 @@ const qdeviceAdvice =
   'see why the quorum device does not vote for this node: corosync-qdevice-tool -s; journalctl -b -u corosync-qdevice; on its server: corosync-qnetd-tool -l';
 
 /**
- * Returns the result (`ready` or `degraded`) of a run whose required services all work. `lacking` lists the optional
+ * Returns the result (`ready` or `degraded`) of a run whose required services all work. `failedOptional` lists the optional
  * services that do not work.
  */
-function goodEnding(context: RunContext, { missing }: Waits, lacking: readonly FailedService[]): Ending {
+function describeSuccess(context: RunContext, { missing }: Waits, failedOptional: readonly FailedService[]): Ending {
   const { progress, config, unitStates } = context;
-  const works = (unit: string) => isUp(unitStates.get(unit)) && !lacking.some(other => other.unit === unit);
+  const works = (unit: string) => isUp(unitStates.get(unit)) && !failedOptional.some(other => other.unit === unit);
   const working = unitsOf(config).filter(works);
   const names = working.join(', ');
   const started = `${names} ${working.length === 1 ? 'is up and works' : 'are up and work'}`;
   const up = progress.started.size > 0 ? started : `everything was already running and works: ${names}`;
 
-  const without = namesLeftOut(context);
+  const skipped = namesLeftOut(context);
   const unmet = [...missing].filter(name => !progress.leftOut.has(name));
-  const idle = lacking.map(({ unit, detail }) => `${unit}, which is not required, does not work, because ${detail}`);
-  const flaws = clauses(listing('skipped on request:', without), listing('missing but optional:', unmet), ...idle);
+  const failureNotes = failedOptional.map(
+    ({ unit, detail }) => `${unit}, which is not required, does not work, because ${detail}`,
+  );
+  const shortcomings = clauses(
+    listing('skipped on request:', skipped),
+    listing('missing but optional:', unmet),
+    ...failureNotes,
+  );
 
-  const remedies = lacking.map(({ unit }) => (unit === qdevice ? qdeviceAdvice : inspectUnitRemedy(unit)));
-  const advice = clauses(seeMissing([...without, ...unmet]), ...remedies);
-  return { outcome: flaws ? 'degraded' : 'ready', reason: clauses(up, flaws), advice };
+  const remedies = failedOptional.map(({ unit }) => (unit === qdevice ? qdeviceAdvice : inspectUnitRemedy(unit)));
+  const advice = clauses(seeMissing([...skipped, ...unmet]), ...remedies);
+  return { outcome: shortcomings ? 'degraded' : 'ready', reason: clauses(up, shortcomings), advice };
 }
 
 /** Returns the names of the skipped prerequisites, in the order of muster.yaml. */
@@ -280,7 +286,7 @@ export function namesLeftOut({ config, progress }: RunContext): string[] {
  * Adjusts the advice for a failure while pacemaker runs. If a later service failed, it says that the cluster works. If
  * an earlier one failed, it says to stop pacemaker first.
  */
-function besideTheCluster({ config, unitStates, progress }: RunContext, ending: Ending): Ending {
+function adaptAdviceToRunningCluster({ config, unitStates, progress }: RunContext, ending: Ending): Ending {
   const manager = managerOf(config);
   const culpritAt = unitsOf(config).indexOf(ending.culprit ?? '');
   const managerAt = unitsOf(config).indexOf(manager);

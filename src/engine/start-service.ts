@@ -30,7 +30,7 @@ import type { Waits } from './wait.ts';
  * muster lets a start job stay in systemd's queue at least this long, however short the deadline is. The job may wait
  * for a dependency, as pcsd does for pcsd-ruby.
  */
-const leastQueueTime: Milliseconds = 30_000;
+const minQueueTimeMs: Milliseconds = 30_000;
 
 /** A successful start of a service. It is `finished` for a oneshot unit that has done its work and is inactive. */
 type Started = { readonly is: 'active' | 'finished' };
@@ -55,21 +55,21 @@ export class Start {
   attempt: number;
   queueTime: Milliseconds;
   readonly #context: RunContext;
-  readonly #waits: Waits | undefined;
+  readonly #waiter: Waits | undefined;
   readonly #joint: JointStart | undefined;
   /** The run's result if an unmet prerequisite or somebody's stop has prevented another attempt to start a daemon. */
-  #unmet: Ending | undefined;
+  #retryBlocker: Ending | undefined;
   /** The failure of the previous attempt. It becomes the result if muster decides against the retry after the pause. */
   #lastFailure: AttemptFailed | undefined;
   /** The attempts of this start, without those of earlier attempts of the stack. */
-  #made = 0;
+  #attemptsMade = 0;
 
-  constructor(context: RunContext, service: Service, waits?: Waits, joint?: JointStart) {
+  constructor(context: RunContext, service: Service, waiter?: Waits, joint?: JointStart) {
     this.service = service;
     this.attempt = context.progress.attempts.get(service.unit) ?? 0;
-    this.queueTime = Math.max(context.config.deadline, leastQueueTime);
+    this.queueTime = Math.max(context.config.deadline, minQueueTimeMs);
     this.#context = context;
-    this.#waits = waits;
+    this.#waiter = waiter;
     this.#joint = joint;
   }
 
@@ -83,7 +83,7 @@ export class Start {
 
     // The service is still up from this run's previous attempt to start the cluster, so it needs no new start.
     if (isUp(unitStates.get(unit)) && progress.started.has(unit)) return { is: 'active' };
-    const isOwnStart = this.#joint?.holds(unit) === true || this.#waits?.queue.holds(unit) === true;
+    const isOwnStart = this.#joint?.holds(unit) === true || this.#waiter?.queue.holds(unit) === true;
     if (isUp(unitStates.get(unit)) && !isOwnStart) {
       emit({ type: 'service-found-active', unit, limit: readyTimeout });
       progress.handled.add(unit);
@@ -93,32 +93,37 @@ export class Start {
       return { is: 'active' };
     }
 
-    return this.#useAttempts(() => this.#tryOnce(), stop.signal);
+    return this.#runWithRetries(() => this.#tryOnce(), stop.signal);
   }
 
   /** False for a service that was found running. A daemon that dies takes the stack down, which has its own attempts. */
   get canRetryAfterDeath(): boolean {
     const { unit, attempts } = this.service;
-    return this.#made > 0 && this.#made < attempts && !clusterDaemons.includes(unit) && !this.#lostDaemon();
+    return (
+      this.#attemptsMade > 0 &&
+      this.#attemptsMade < attempts &&
+      !clusterDaemons.includes(unit) &&
+      !this.#findLostDaemon()
+    );
   }
 
   /** Counts the last attempt as failed, because the service has died straight after it, and makes the remaining ones. */
   retryAfterDeath(detail: string, log: readonly string[], signal: AbortSignal): Promise<StartResult> {
     const { requested, started, ready } = this.#context.progress;
     for (const units of [requested, started, ready]) units.delete(this.service.unit);
-    return this.#useAttempts(() => this.#fail('done', { is: 'failed', detail }, log), signal);
+    return this.#runWithRetries(() => this.#fail('done', { is: 'failed', detail }, log), signal);
   }
 
   /** `current` gives the result of the attempt that is due or under way. */
-  async #useAttempts(current: () => Promise<Started>, signal: AbortSignal): Promise<StartResult> {
+  async #runWithRetries(current: () => Promise<Started>, signal: AbortSignal): Promise<StartResult> {
     const { emit, stop } = this.#context;
     const { unit, attempts, backoff } = this.service;
-    const earlier = Math.max(0, this.#made - 1);
+    const earlier = Math.max(0, this.#attemptsMade - 1);
     const initial = Math.min(backoff.max, backoff.initial * backoff.factor ** earlier);
     try {
       return await pRetry(number => (number === 1 ? current() : this.#tryOnce()), {
         retries: attempts - earlier - 1,
-        ...backoffOptions({ ...backoff, initial }),
+        ...toRetryOptions({ ...backoff, initial }),
         signal,
         shouldRetry: failed => this.#planRetry(failed),
       });
@@ -129,14 +134,14 @@ export class Start {
         emit({ type: 'service-failed', unit, detail: `it may have started; ${error.message}`, log: [] });
       if (!(error instanceof AttemptFailed)) throw error;
       emit({ type: 'service-failed', unit, detail: error.message, log: [] });
-      const ending = endingOf(unit, error.failure, this.#unmet);
+      const ending = describeFailedStart(unit, error.failure, this.#retryBlocker);
       return { is: 'failed', failure: { unit, detail: error.message, ending } };
     }
   }
 
   /** Returns true if a retry can help after this error. It then announces p-retry's pause, and adds the jitter to it. */
   async #planRetry({ error, retryDelay }: RetryContext): Promise<boolean> {
-    if (!(error instanceof AttemptFailed) || this.#lostDaemon()) return false;
+    if (!(error instanceof AttemptFailed) || this.#findLostDaemon()) return false;
     this.#lastFailure = error;
 
     const { ports, emit, stop } = this.#context;
@@ -153,26 +158,27 @@ export class Start {
    */
   async #prepareRetry(lastFailure: AttemptFailed): Promise<void> {
     const { ports, stop } = this.#context;
-    if (await this.#objectionToRetry()) throw new AbortError(lastFailure);
+    if (await this.#waitUntilRetryAllowed()) throw new AbortError(lastFailure);
 
     await ports.systemd.resetFailed(this.service.unit);
     stop.signal.throwIfAborted();
   }
 
   /** Waits for corosync's prerequisites before a further request. Returns a reason not to make it, if there is one. */
-  async #objectionToRetry(): Promise<string | undefined> {
-    const lost = this.#lostDaemon();
+  async #waitUntilRetryAllowed(): Promise<string | undefined> {
+    const lost = this.#findLostDaemon();
     if (lost) return `${lost} went down`;
-    if (this.service.unit === corosync) this.#unmet = await this.#waits?.beforeRetry();
-    else if (clusterDaemons.includes(this.service.unit)) this.#unmet = await this.#waits?.stopRequests.heldNow();
-    return this.#unmet?.reason;
+    if (this.service.unit === corosync) this.#retryBlocker = await this.#waiter?.beforeRetry();
+    else if (clusterDaemons.includes(this.service.unit))
+      this.#retryBlocker = await this.#waiter?.stopRequests.heldNow();
+    return this.#retryBlocker?.reason;
   }
 
   /**
    * Returns a daemon before this service that has gone down. muster then must not retry, because systemd could start
    * that daemon again, without the prerequisites or against somebody's stop.
    */
-  #lostDaemon(): string | undefined {
+  #findLostDaemon(): string | undefined {
     const { config, unitStates, progress } = this.#context;
     const { unit, evenIfHeld } = this.service;
     if (evenIfHeld) return undefined;
@@ -191,20 +197,20 @@ export class Start {
     const { ports, progress } = context;
     const { unit } = this.service;
     const since = ports.clock.wallTime();
-    const both = unit === corosync ? this.#joint : undefined;
+    const joint = unit === corosync ? this.#joint : undefined;
     this.attempt += 1;
-    this.#made += 1;
+    this.#attemptsMade += 1;
 
-    const job = await this.#request(both);
+    const job = await this.#request(joint);
     const end = await awaitJob(context, this, job);
     if (end.result === 'canceled') await throwAtShutdown(context);
     const verdict = end.timeout ?? judgeJobEnd(end);
-    if (verdict.is === 'active') return this.#succeed(end, both);
+    if (verdict.is === 'active') return this.#succeed(end, joint);
 
     if (hasFallen(end.unit)) progress.requested.delete(unit);
     // After a timeout in systemd's queue, leave the jobs of corosync and pacemaker queued. After any other failure of
     // corosync, keep pacemaker from running.
-    const besides = end.result === 'queue-timeout' ? undefined : await both?.withoutCorosync(job, end);
+    const pacemakerNote = end.result === 'queue-timeout' ? undefined : await joint?.withoutCorosync(job, end);
     const down = end.result === 'dependency' ? await dependenciesDown(context, end) : [];
 
     const failed = down.find(({ activeState }) => activeState === 'failed');
@@ -215,51 +221,51 @@ export class Start {
     const log = source.conditionResult ? await lastLog(ports, invocation, context.finished) : [];
 
     const culprits = down.map(({ id, activeState }) => `${id} (${activeState})`);
-    const lack = verdict.detail + listing(':', culprits);
+    const summary = verdict.detail + listing(':', culprits);
     const sbdReason = await whySbdCannotStart(context, down, since);
-    const reason = sbdReason ? `${lack}, because ${sbdReason}` : lack;
-    const detail = withOwnWords(clauses(reason, besides), source.id, log);
+    const reason = sbdReason ? `${summary}, because ${sbdReason}` : summary;
+    const detail = withOwnWords(clauses(reason, pacemakerNote), source.id, log);
     return this.#fail(end.result, sbdReason ? hopeless(detail) : { ...verdict, detail }, log);
   }
 
   /** Reports that the unit has become active, and records whether muster or somebody else has started it. */
-  #succeed(end: JobEnd, both: JointStart | undefined): Started {
+  #succeed(end: JobEnd, joint: JointStart | undefined): Started {
     const { emit, progress } = this.#context;
     const { unit, readyTimeout } = this.service;
     const { attempt } = this;
     emit({ type: 'service-attempt-ended', unit, attempt, jobResult: end.result, active: true, detail: '', log: [] });
     emit({ type: 'service-active', unit, limit: readyTimeout });
 
-    if (both?.joined) progress.attempts.delete(unit);
+    if (joint?.joined) progress.attempts.delete(unit);
     else progress.started.add(unit);
     // corosync and pacemaker were already starting, so do not record their start as muster's request. The exception is
     // a restarted muster.service, whose earlier run has made that request.
-    if (both?.joined && !isRestarted(this.#context)) progress.requested.delete(unit);
+    if (joint?.joined && !isRestarted(this.#context)) progress.requested.delete(unit);
     return { is: isUp(end.unit) ? 'active' : 'finished' };
   }
 
   /** Requests the start, and repeats that for as long as systemd refuses because some unit is still stopping. */
-  async #request(both: JointStart | undefined): Promise<Job> {
+  async #request(joint: JointStart | undefined): Promise<Job> {
     const { emit, progress } = this.#context;
     const { unit } = this.service;
-    const follow = () => this.#waits?.queue.takeJob(unit)?.then(job => ({ job }));
-    const ask = () => both?.request() ?? follow() ?? requestStart(this.#context, unit);
+    const adoptQueuedJob = () => this.#waiter?.queue.takeJob(unit)?.then(job => ({ job }));
+    const sendRequest = () => joint?.request() ?? adoptQueuedJob() ?? requestStart(this.#context, unit);
 
     const job = unit === pacemaker ? this.#joint?.take() : undefined;
-    const asked = job ? { job } : ask();
+    const requesting = job ? { job } : sendRequest();
     emit({ type: 'service-requested', unit, attempt: this.attempt });
     progress.attempts.set(unit, this.attempt);
     progress.requested.add(unit);
     progress.handled.add(unit);
 
-    let request = await asked;
+    let request = await requesting;
     try {
       while ('refused' in request) {
         progress.requested.delete(unit);
-        const failure = await this.#outlastStop(request.refused);
-        const besides = both && `systemd starts it only together with ${pacemaker}`;
-        if (failure) this.#fail('refused', { ...failure, detail: clauses(failure.detail, besides) }, []);
-        request = await ask();
+        const failure = await this.#waitForBlockingStop(request.refused);
+        const pacemakerNote = joint && `systemd starts it only together with ${pacemaker}`;
+        if (failure) this.#fail('refused', { ...failure, detail: clauses(failure.detail, pacemakerNote) }, []);
+        request = await sendRequest();
       }
     } catch (error) {
       const detail = 'systemd refused its start until something else had stopped';
@@ -275,30 +281,30 @@ export class Start {
    * Waits for another unit's stop job that made systemd refuse this start. Returns undefined if muster may request the
    * start again, and otherwise the failure.
    */
-  async #outlastStop(refusal: Refusal): Promise<StartFailure | undefined> {
+  async #waitForBlockingStop(refusal: Refusal): Promise<StartFailure | undefined> {
     const { ports, emit, progress, stop } = this.#context;
     const { unit } = this.service;
-    const other = await stopInTheWay(this.#context, refusal);
-    if (other === undefined) return judgeRefusal(unit, refusal);
-    if (progress.started.has(other))
-      return hopeless(`somebody stops ${other}, which this run has started, and muster does not override that`);
+    const stoppingUnit = await stopInTheWay(this.#context, refusal);
+    if (stoppingUnit === undefined) return judgeRefusal(unit, refusal);
+    if (progress.started.has(stoppingUnit))
+      return hopeless(`somebody stops ${stoppingUnit}, which this run has started, and muster does not override that`);
 
     const began = ports.clock.now();
     const limit = Math.max(0, this.queueTime);
-    const stopLimit = (await ports.systemd.settings(other))?.timeoutStopMs ?? Infinity;
-    const has = Number.isFinite(stopLimit) ? ` (it has ${formatDuration(stopLimit)} for that)` : '';
-    const reason = `waits for ${other}, which still stops${has}: systemd refuses the start until then`;
+    const stopLimit = (await ports.systemd.settings(stoppingUnit))?.timeoutStopMs ?? Infinity;
+    const limitNote = Number.isFinite(stopLimit) ? ` (it has ${formatDuration(stopLimit)} for that)` : '';
+    const reason = `waits for ${stoppingUnit}, which still stops${limitNote}: systemd refuses the start until then`;
     emit({ type: 'service-observed', unit, status: 'unmet', reason });
 
-    if (!(await hasStopped(this.#context, other, began + limit, stop.signal)))
+    if (!(await hasStopped(this.#context, stoppingUnit, began + limit, stop.signal)))
       return hopeless(
-        `${other} still stops after ${formatDuration(limit)}, and systemd refuses the start until it has`,
+        `${stoppingUnit} still stops after ${formatDuration(limit)}, and systemd refuses the start until it has`,
       );
 
     this.queueTime -= ports.clock.now() - began;
-    const objection = await this.#objectionToRetry();
+    const objection = await this.#waitUntilRetryAllowed();
     if (!objection) return undefined;
-    return hopeless(`systemd refused the start until ${other} had stopped, and meanwhile: ${objection}`);
+    return hopeless(`systemd refused the start until ${stoppingUnit} had stopped, and meanwhile: ${objection}`);
   }
 
   /**
@@ -316,16 +322,20 @@ export class Start {
  * Translates the `backoff` of a service for p-retry. With jitter, p-retry makes half of each pause, and muster adds a
  * random part of the other half. p-retry's own `randomize` has no effect at `backoff.max`, and takes no seed.
  */
-function backoffOptions({ initial, max, factor, jitter }: Backoff): RetryOptions {
+function toRetryOptions({ initial, max, factor, jitter }: Backoff): RetryOptions {
   const fixedShare = jitter ? 0.5 : 1;
   return { minTimeout: initial * fixedShare, maxTimeout: max * fixedShare, factor };
 }
 
-function endingOf(unit: string, { is, detail, outcome = 'failed', reasonCode }: StartFailure, unmet?: Ending): Ending {
+function describeFailedStart(
+  unit: string,
+  { is, detail, outcome = 'failed', reasonCode }: StartFailure,
+  retryBlocker?: Ending,
+): Ending {
   // If an unmet prerequisite has prevented the retry, report that prerequisite first, because it may also have caused
   // the failed start.
   const notAgain = `${unit} was not started again; it had not started, because ${detail}`;
-  if (unmet) return { ...unmet, reason: `${unmet.reason}, so ${notAgain}` };
+  if (retryBlocker) return { ...retryBlocker, reason: `${retryBlocker.reason}, so ${notAgain}` };
   if (outcome !== 'late')
     return {
       ...failedBy(unit, `${unit} did not start, because ${detail}`),

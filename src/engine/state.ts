@@ -50,22 +50,28 @@ export interface RunState {
   readonly lastEvent?: { readonly event: RunEvent; readonly earlier: RunState['lastEvent'] } | undefined;
 }
 
-const none = table<never>([]);
+const emptyTable = table<never>([]);
 
-export const initialState: RunState = { at: 0, prerequisites: none, services: none, gateBlockedBy: [], findings: [] };
+export const initialState: RunState = {
+  at: 0,
+  prerequisites: emptyTable,
+  services: emptyTable,
+  gateBlockedBy: [],
+  findings: [],
+};
 
 /**
  * Caches the last result of `apply`, because the journal, the live view and the state file each apply the same event in
  * turn.
  */
-let latest: { readonly state: RunState; readonly event: RunEvent; readonly next: RunState } | undefined;
+let cache: { readonly state: RunState; readonly event: RunEvent; readonly next: RunState } | undefined;
 
 export function apply(state: RunState, event: RunEvent): RunState {
-  if (latest?.state === state && latest.event === event) return latest.next;
+  if (cache?.state === state && cache.event === event) return cache.next;
   // An event for SIGINT or SIGTERM may arrive after the run has ended, and must not change its result.
-  const changes = state.end ? {} : runChanges(state, event);
+  const changes = state.end ? {} : computeRunChanges(state, event);
   const next = { ...state, at: event.at, lastEvent: { event, earlier: state.lastEvent }, ...changes };
-  latest = { state, event, next };
+  cache = { state, event, next };
   return next;
 }
 
@@ -84,14 +90,14 @@ export function deadlineOf({ run, renewedAt, retriedAt, pausedUntil }: RunState)
   return (renewedAt ?? retriedAt ?? pausedUntil ?? run?.at ?? 0) + (run?.deadline ?? 0);
 }
 
-function runChanges(state: RunState, event: RunEvent): Partial<RunState> {
+function computeRunChanges(state: RunState, event: RunEvent): Partial<RunState> {
   const { at } = event;
   const { waitEndedAt = at } = state;
-  if ('name' in event) return withPrerequisite(state, event);
+  if ('name' in event) return applyPrerequisiteEvent(state, event);
   if ('unit' in event) {
     const row = state.services.get(event.unit);
     if (!row) return {};
-    const services = state.services.with(row.unit, changed(row, serviceChanges(row, event), at));
+    const services = state.services.with(row.unit, updateRow(row, computeServiceChanges(row, event), at));
     // The first start request for any service marks the end of the wait for prerequisites. That includes pcsd, which
     // muster starts even if they were never met.
     return event.type === 'service-requested' ? { services, waitEndedAt } : { services };
@@ -99,13 +105,13 @@ function runChanges(state: RunState, event: RunEvent): Partial<RunState> {
 
   switch (event.type) {
     case 'run-started': {
-      const prerequisites = byName(event.prerequisites.map(planned => plannedPrerequisite(planned, at)));
-      return { run: event, prerequisites, services: byUnit(event.services.map(unit => plannedService(unit, at))) };
+      const prerequisites = byName(event.prerequisites.map(planned => createPrerequisiteState(planned, at)));
+      return { run: event, prerequisites, services: byUnit(event.services.map(unit => createServiceState(unit, at))) };
     }
     case 'finding':
       return { findings: [...state.findings, event.finding] };
     case 'config-reloaded':
-      return reloaded(state, event);
+      return applyReload(state, event);
     case 'gate-blocked':
       return { gateBlockedBy: event.jobs };
     case 'gate-passed':
@@ -125,7 +131,7 @@ function runChanges(state: RunState, event: RunEvent): Partial<RunState> {
     case 'stack-settling':
       return { settlesAt: at + event.duration };
     case 'stack-retry':
-      return retried(state, at);
+      return applyStackRetry(state, at);
     case 'cluster-observed':
       return { cluster: event.cluster };
     case 'diagnosis':
@@ -137,7 +143,7 @@ function runChanges(state: RunState, event: RunEvent): Partial<RunState> {
       if (event.state !== 'stopped' || !row) return { loneCorosync: event };
       // Take the reason for stopping corosync from the earlier `stopping` event, because the `stopped` event has none.
       const detail = `stopped: ${(state.loneCorosync ?? event).detail}`;
-      const stopped = changed(row, { status: 'stopped', detail }, at);
+      const stopped = updateRow(row, { status: 'stopped', detail }, at);
       return { loneCorosync: event, services: state.services.with(corosync, stopped) };
     }
     case 'stop-requested':
@@ -154,15 +160,19 @@ function runChanges(state: RunState, event: RunEvent): Partial<RunState> {
 const byName = (rows: PrerequisiteState[]): Table<PrerequisiteState> => table(rows.map(row => [row.planned.name, row]));
 const byUnit = (rows: ServiceState[]): Table<ServiceState> => table(rows.map(row => [row.unit, row]));
 
-function changed<Row extends PrerequisiteState | ServiceState>(row: Row, changes: Partial<Row>, at: Milliseconds): Row {
+function updateRow<Row extends PrerequisiteState | ServiceState>(
+  row: Row,
+  changes: Partial<Row>,
+  at: Milliseconds,
+): Row {
   const next = { ...row, ...changes };
   return next.status === row.status ? next : { ...next, since: at };
 }
 
-function withPrerequisite(state: RunState, event: PrerequisiteEvent): Partial<RunState> {
+function applyPrerequisiteEvent(state: RunState, event: PrerequisiteEvent): Partial<RunState> {
   const row = state.prerequisites.get(event.name);
   if (!row) return {};
-  const next = changed(row, prerequisiteChanges(row, event), event.at);
+  const next = updateRow(row, computePrerequisiteChanges(row, event), event.at);
   const prerequisites = state.prerequisites.with(event.name, next);
   if (event.type !== 'prerequisite-observed')
     return { prerequisites, waitBeganAt: state.waitBeganAt ?? next.watchedAt };
@@ -176,13 +186,13 @@ function withPrerequisite(state: RunState, event: PrerequisiteEvent): Partial<Ru
  * Updates the run's state after a reload of muster.yaml. Unchanged prerequisites keep their state, and removed ones
  * move to the end of the list.
  */
-function reloaded({ run, prerequisites: rows }: RunState, event: EventOf<'config-reloaded'>): Partial<RunState> {
+function applyReload({ run, prerequisites: rows }: RunState, event: EventOf<'config-reloaded'>): Partial<RunState> {
   const { sources, deadline, prerequisites } = event;
-  const anew = new Set([...event.added, ...event.changed]);
+  const renewed = new Set([...event.added, ...event.changed]);
   const now = prerequisites.map(planned => {
     const row = rows.get(planned.name);
-    if (row && !anew.has(planned.name)) return { ...row, planned };
-    const fresh = plannedPrerequisite(planned, event.at);
+    if (row && !renewed.has(planned.name)) return { ...row, planned };
+    const fresh = createPrerequisiteState(planned, event.at);
     const isAwaited = row?.status === 'watched' || row?.status === 'lost';
     return isAwaited ? { ...fresh, firstWatchedAt: waitBeginOf(row) } : fresh;
   });
@@ -195,13 +205,13 @@ function reloaded({ run, prerequisites: rows }: RunState, event: EventOf<'config
  * Resets the state when muster retries the start of the cluster. Services that are down keep only their earlier
  * attempts. Running ones such as pcsd stay unchanged.
  */
-function retried(state: RunState, at: Milliseconds): Partial<RunState> {
+function applyStackRetry(state: RunState, at: Milliseconds): Partial<RunState> {
   const services = state.services.rows().map(row => {
     const { unit, status, attempts, requestedAt } = row;
-    return status === 'active' || status === 'ready' ? row : { ...plannedService(unit, at), attempts, requestedAt };
+    return status === 'active' || status === 'ready' ? row : { ...createServiceState(unit, at), attempts, requestedAt };
   });
-  const again = (row: PrerequisiteState) => (row.status === 'skipped' ? row : plannedPrerequisite(row.planned, at));
-  const prerequisites = byName(state.prerequisites.rows().map(again));
+  const reset = (row: PrerequisiteState) => (row.status === 'skipped' ? row : createPrerequisiteState(row.planned, at));
+  const prerequisites = byName(state.prerequisites.rows().map(reset));
   const times = { gatePassedAt: undefined, staggeredUntil: undefined, waitEndedAt: undefined, settlesAt: undefined };
   return {
     ...times,
@@ -256,12 +266,20 @@ export const toldAtOnce = 5;
 const firstPause: Milliseconds = 10_000;
 const longestPause: Milliseconds = 300_000;
 
-function plannedPrerequisite(planned: AnnouncedPrerequisite, at: Milliseconds): PrerequisiteState {
-  const told: Throttle = { count: 0, lastAt: at, untold: 0 };
-  return { planned, status: 'pending', since: at, lost: 0, losses: { ...told, firstAt: at }, skipReason: '', told };
+function createPrerequisiteState(planned: AnnouncedPrerequisite, at: Milliseconds): PrerequisiteState {
+  const reports: Throttle = { count: 0, lastAt: at, untold: 0 };
+  return {
+    planned,
+    status: 'pending',
+    since: at,
+    lost: 0,
+    losses: { ...reports, firstAt: at },
+    skipReason: '',
+    told: reports,
+  };
 }
 
-function prerequisiteChanges(row: PrerequisiteState, event: PrerequisiteEvent): Partial<PrerequisiteState> {
+function computePrerequisiteChanges(row: PrerequisiteState, event: PrerequisiteEvent): Partial<PrerequisiteState> {
   // Keep the advice (`hint`) of the previous check for as long as the prerequisite's reason is unchanged.
   const hintFor = (reason: string) => withHint(row.observation?.reason === reason ? row.observation.hint : undefined);
   const observed = (status: ObservationStatus, reason: string) => ({ status, reason, ...hintFor(reason) });
@@ -295,21 +313,21 @@ export function isToldByAnother(row: PrerequisiteState, status: ObservationStatu
   return status === 'met' || status === 'broken' || row.status === 'met';
 }
 
-function throttle({ count, lastAt, untold }: Throttle, at: Milliseconds): Throttle {
+function throttle({ count, lastAt, untold: suppressed }: Throttle, at: Milliseconds): Throttle {
   const pause = count < toldAtOnce ? 0 : Math.min(longestPause, firstPause * 2 ** (count - toldAtOnce));
-  return at - lastAt >= pause ? { count: count + 1, lastAt: at, untold: 0 } : { count, lastAt, untold: untold + 1 };
+  return at - lastAt >= pause ? { count: count + 1, lastAt: at, untold: 0 } : { count, lastAt, untold: suppressed + 1 };
 }
 
 export type ServiceEvent = EventOf<`service-${string}`>;
 
 /** A service is `ended` after a failed attempt, and `retrying` while the next attempt waits for its backoff. */
-type OnItsWay = 'pending' | 'requested' | 'starting' | 'ended' | 'retrying';
+type StartingStatus = 'pending' | 'requested' | 'starting' | 'ended' | 'retrying';
 
 /**
  * `active` means that systemd has started the service, and `ready` that it has passed its check. `stopping` and
  * `stopped` mean that this run stops a service that it has started.
  */
-export type ServiceStatus = OnItsWay | 'active' | 'ready' | 'failed' | 'skipped' | 'stopping' | 'stopped';
+export type ServiceStatus = StartingStatus | 'active' | 'ready' | 'failed' | 'skipped' | 'stopping' | 'stopped';
 
 export interface ServiceState {
   readonly unit: string;
@@ -348,11 +366,11 @@ interface ServiceAttempt {
   readonly log: readonly string[];
 }
 
-function plannedService(unit: string, at: Milliseconds): ServiceState {
+function createServiceState(unit: string, at: Milliseconds): ServiceState {
   return { unit, status: 'pending', since: at, foundActive: false, attempts: [], waitsFor: [], detail: '', log: [] };
 }
 
-function serviceChanges(row: ServiceState, event: ServiceEvent): Partial<ServiceState> {
+function computeServiceChanges(row: ServiceState, event: ServiceEvent): Partial<ServiceState> {
   const { at } = event;
   const newAttempt = (number: number): ServiceAttempt => ({
     number,
@@ -364,9 +382,9 @@ function serviceChanges(row: ServiceState, event: ServiceEvent): Partial<Service
   const withAttempt = (number: number, changes: Partial<ServiceAttempt>) => {
     // Add a record for a start attempt that has none yet. An attempt can end without a start job, if systemd refused
     // the request.
-    if (!row.attempts.some(one => one.number === number))
+    if (!row.attempts.some(attempt => attempt.number === number))
       return [...row.attempts, { ...newAttempt(number), ...changes }];
-    return row.attempts.map(one => (one.number === number ? { ...one, ...changes } : one));
+    return row.attempts.map(attempt => (attempt.number === number ? { ...attempt, ...changes } : attempt));
   };
 
   switch (event.type) {

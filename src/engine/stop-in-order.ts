@@ -37,10 +37,10 @@ export type StopStep =
 type ReportStep = (step: StopStep) => void;
 
 /** muster waits this much longer than a unit's TimeoutStopSec=, so that systemd reports the timeout first. */
-const grace: Milliseconds = 5000;
-const checkEvery: Milliseconds = 2000;
+const stopGraceMs: Milliseconds = 5000;
+const pollIntervalMs: Milliseconds = 2000;
 /** muster waits at most this long for start jobs that make systemd refuse a stop. */
-const startsInTheWay: Milliseconds = 10_000;
+const blockingStartTimeoutMs: Milliseconds = 10_000;
 
 /**
  * Stops `units`, given in start order, in reverse. If one does not stop within its TimeoutStopSec=, the rest keeps
@@ -58,7 +58,7 @@ export async function stopInOrder(
     const stuck = services.some(({ result }) => result === 'failed');
     const stopped: StoppedService = stuck
       ? { unit, result: 'not asked', tookMs: null, detail: '' }
-      : await stopOne(unit, ports, report, signal);
+      : await stopUnit(unit, ports, report, signal);
     services.push(stopped);
     report({ is: 'ended', ...stopped });
   }
@@ -71,35 +71,43 @@ export const isDown = (state: UnitState): boolean => isInactive(state) && state.
 /** True for the daemons that run the resources, and that stop those before they stop themselves. */
 const isManager = (unit: string): boolean => unit === pacemaker || unit === pacemakerRemote;
 
-const failedStop = (unit: string, detail: string): StoppedService => ({ unit, result: 'failed', tookMs: null, detail });
+const createFailedStop = (unit: string, detail: string): StoppedService => ({
+  unit,
+  result: 'failed',
+  tookMs: null,
+  detail,
+});
 
-async function stopOne(unit: string, ports: Ports, report: ReportStep, signal: AbortSignal): Promise<StoppedService> {
+async function stopUnit(unit: string, ports: Ports, report: ReportStep, signal: AbortSignal): Promise<StoppedService> {
   const { systemd, clock } = ports;
   signal.throwIfAborted();
   const before = await systemd.details(unit);
   // Skip the stop only if the unit is down and has no job, because a queued start would bring it up again unnoticed.
   if (isDown(before)) {
-    const left = await leftOf(before, ports);
-    if (left !== undefined) return failedStop(unit, left);
+    const leftovers = await leftOf(before, ports);
+    if (leftovers !== undefined) return createFailedStop(unit, leftovers);
     return { unit, result: 'was down', tookMs: null, detail: before.activeState };
   }
 
-  const above = unit === corosync ? await pacemakerAbove(ports) : undefined;
-  if (above !== undefined) return failedStop(unit, above);
+  const objection = unit === corosync ? await findPacemakerObjection(ports) : undefined;
+  if (objection !== undefined) return createFailedStop(unit, objection);
 
   const limit = before.service?.timeoutStopMs ?? 90_000;
   const beganAt = clock.now();
   report({ is: 'stopping', unit, limit });
   signal.throwIfAborted();
   const request = await requestStop(unit, ports, signal);
-  if ('refused' in request) return failedStop(unit, `systemd refused: ${request.refused.message}`);
+  if ('refused' in request) return createFailedStop(unit, `systemd refused: ${request.refused.message}`);
 
   using checking = scope(signal);
   if (isManager(unit)) reportResources(unit, ports, report, checking.signal).catch(logError);
-  const ended = await within(request.job.ended, limit + grace, clock, signal);
+  const ended = await within(request.job.ended, limit + stopGraceMs, clock, signal);
   if (ended === timedOut)
-    return failedStop(unit, `it is still stopping after ${formatDuration(limit + grace)}, and systemd continues`);
-  return resultOfStop(unit, ended, limit, Math.round(clock.now() - beganAt));
+    return createFailedStop(
+      unit,
+      `it is still stopping after ${formatDuration(limit + stopGraceMs)}, and systemd continues`,
+    );
+  return classifyStopResult(unit, ended, limit, Math.round(clock.now() - beganAt));
 }
 
 /**
@@ -108,31 +116,32 @@ async function stopOne(unit: string, ports: Ports, report: ReportStep, signal: A
  */
 async function requestStop(unit: string, ports: Ports, signal: AbortSignal): Promise<JobRequest> {
   const { systemd, clock } = ports;
-  const giveUpAt = clock.now() + startsInTheWay;
+  const giveUpAt = clock.now() + blockingStartTimeoutMs;
 
   for (;;) {
     const request = await systemd.stop(unit);
-    const other = 'refused' in request ? jobInTheWay(request.refused) : undefined;
+    const blockingJob = 'refused' in request ? jobInTheWay(request.refused) : undefined;
     // If somebody starts pacemaker, the stop must not follow, because resources may then run here.
-    if (other === undefined || isManager(other.unit) || clock.now() >= giveUpAt) return request;
+    if (blockingJob === undefined || isManager(blockingJob.unit) || clock.now() >= giveUpAt) return request;
 
-    const job = await systemd.follow(other.unit);
+    const job = await systemd.follow(blockingJob.unit);
     if ((await within(job.ended, giveUpAt - clock.now(), clock, signal)) === timedOut) return request;
-    if (unit === corosync && (await pacemakerAbove(ports)) !== undefined) return request;
+    if (unit === corosync && (await findPacemakerObjection(ports)) !== undefined) return request;
   }
 }
 
 /** Decides from the end of a stop job whether the unit is surely down. */
-function resultOfStop(unit: string, ended: JobEnd, limit: Milliseconds, tookMs: Milliseconds): StoppedService {
+function classifyStopResult(unit: string, ended: JobEnd, limit: Milliseconds, tookMs: Milliseconds): StoppedService {
   const { activeState, service } = ended.unit;
   if (!isInactive(ended.unit) || restartIsDue(ended.unit))
-    return failedStop(unit, `its stop ended with ${ended.result}, and it is ${activeState}`);
+    return createFailedStop(unit, `its stop ended with ${ended.result}, and it is ${activeState}`);
 
   const stopped: StoppedService = { unit, result: 'stopped', tookMs, detail: '' };
   if (activeState !== 'failed') return stopped;
 
   const how = `its stop failed (${service?.result ?? ''})`;
-  if (isManager(unit)) return failedStop(unit, `${how}: resources may still run here, and processes of it may be left`);
+  if (isManager(unit))
+    return createFailedStop(unit, `${how}: resources may still run here, and processes of it may be left`);
   if (service?.result !== 'timeout') return { ...stopped, detail: `systemd calls ${how}` };
   // A unit other than pacemaker counts as stopped even if its stop has timed out. The pcsd of Debian 12 (pcs 0.11.5)
   // sometimes hangs at its stop, however long systemd waits.
@@ -143,7 +152,7 @@ function resultOfStop(unit: string, ended: JobEnd, limit: Milliseconds, tookMs: 
  * Returns an objection to stopping corosync while pacemaker may still run, and otherwise undefined. It checks pacemaker
  * even if muster.yaml does not list it.
  */
-async function pacemakerAbove(ports: Ports): Promise<string | undefined> {
+async function findPacemakerObjection(ports: Ports): Promise<string | undefined> {
   const [state] = await ports.systemd.list([pacemaker]);
   if (!state || isDown(state)) return state && leftOf(state, ports);
   return `${pacemaker} is ${isUp(state) ? 'active' : state.activeState}, so corosync must keep running`;
@@ -165,11 +174,11 @@ export async function leftOf({ name, activeState }: UnitState, { files }: Ports)
 async function reportResources(unit: string, ports: Ports, report: ReportStep, signal: AbortSignal): Promise<void> {
   let last = '';
   for (;;) {
-    await ports.clock.sleep(checkEvery, signal);
-    const look = await lookAtResources(ports, signal);
-    if (!('here' in look)) continue;
-    const stopping = look.view.resources.filter(resource => resource.stopping).map(({ id }) => `${id} (stopping)`);
-    const reason = [...new Set([...stopping, ...look.here.map(({ id }) => id)])].join(', ');
+    await ports.clock.sleep(pollIntervalMs, signal);
+    const resources = await lookAtResources(ports, signal);
+    if (!('here' in resources)) continue;
+    const stopping = resources.view.resources.filter(resource => resource.stopping).map(({ id }) => `${id} (stopping)`);
+    const reason = [...new Set([...stopping, ...resources.here.map(({ id }) => id)])].join(', ');
     if (reason !== '' && reason !== last) report({ is: 'waiting', unit, reason });
     last = reason;
   }
@@ -186,7 +195,7 @@ export async function rollBack(context: RunContext, stack: string[]): Promise<{ 
   if (objection !== undefined) return { stuck: objection };
 
   const report: ReportStep = step => emitStopStep(context, step);
-  await noteOwnStop(context);
+  await recordOwnStop(context);
   // Only a shutdown may interrupt these stops, because it stops both daemons anyway. After SIGINT or SIGTERM, corosync
   // would be left without pacemaker.
   const results = await stopInOrder(stack, ports, report, stop.shutdown);
@@ -220,18 +229,19 @@ function emitStopStep({ emit, progress }: RunContext, step: StopStep): void {
  */
 export async function stopLoneCorosync(context: RunContext): Promise<void> {
   const { config, progress, ports, emit, stop } = context;
-  const inOrder = unitsOf(config).includes(pacemaker);
-  if (!inOrder || !progress.requested.has(corosync) || progress.ready.has(pacemaker) || stop.shuttingDown) return;
+  const listsPacemaker = unitsOf(config).includes(pacemaker);
+  if (!listsPacemaker || !progress.requested.has(corosync) || progress.ready.has(pacemaker) || stop.shuttingDown)
+    return;
 
   // Query systemd instead of the cached states, because the D-Bus signal about a new start of pacemaker may not have
   // arrived yet.
-  const [own, other] = await askWhenSettled(context);
-  if (!own || !mayVote(own) || (other && mayRun(other))) return;
+  const [corosyncState, pacemakerState] = await querySettledStates(context);
+  if (!corosyncState || !mayVote(corosyncState) || (pacemakerState && mayRun(pacemakerState))) return;
 
   const leftAlone = config.stack.stopLoneCorosync
-    ? other && (await leftOf(other, ports))
+    ? pacemakerState && (await leftOf(pacemakerState, ports))
     : 'corosync keeps voting without pacemaker (stopLoneCorosync: false)';
-  const reason = leftAlone ?? (await stopCorosync(context, own));
+  const reason = leftAlone ?? (await stopCorosync(context, corosyncState));
   if (reason === undefined) progress.stopped.add(corosync);
   emit({ type: 'lone-corosync', state: reason === undefined ? 'stopped' : 'left', detail: reason ?? 'stopped' });
 }
@@ -240,14 +250,14 @@ export async function stopLoneCorosync(context: RunContext): Promise<void> {
 async function stopCorosync(context: RunContext, { job }: UnitState): Promise<string | undefined> {
   const { ports, emit, finished } = context;
   emit({ type: 'lone-corosync', state: 'stopping', detail: 'pacemaker is down, and a node without it must not vote' });
-  await noteOwnStop(context);
+  await recordOwnStop(context);
 
   // Cancel corosync's unfinished start job first, because it would conflict with the stop.
   if (job?.type === 'start') await ports.systemd.cancel(job.id);
   const request = await requestStop(corosync, ports, finished);
   if ('refused' in request) return `systemd refused to stop it: ${request.refused.message}`;
 
-  const limit = ((await ports.systemd.settings(corosync))?.timeoutStopMs ?? 90_000) + grace;
+  const limit = ((await ports.systemd.settings(corosync))?.timeoutStopMs ?? 90_000) + stopGraceMs;
   const ended = await within(request.job.ended, limit, ports.clock, finished);
   return ended === timedOut || isUp(ended.unit) ? `it did not stop within ${formatDuration(limit)}` : undefined;
 }
@@ -256,7 +266,7 @@ async function stopCorosync(context: RunContext, { job }: UnitState): Promise<st
  * Writes a note in /run that muster itself stops the cluster, so that muster-guard.service keeps its record of an
  * earlier crash. A write error is ignored, because corosync must stop regardless.
  */
-async function noteOwnStop(context: RunContext): Promise<void> {
+async function recordOwnStop(context: RunContext): Promise<void> {
   const { guard, config, ports } = context;
   await noteStoppingAttempt(context);
   if (guard && usesGuard(config.rejoin)) await ports.files.write(ownStopNote, '').catch(logError);
@@ -269,23 +279,24 @@ export async function noteStoppingAttempt(context: RunContext): Promise<void> {
 }
 
 /** systemd soon restarts a failed pacemaker (Restart=). Whether it runs is known only after that, within this time. */
-const restartSettles: Milliseconds = 5000;
+const restartTimeoutMs: Milliseconds = 5000;
 
 /**
  * Returns the states of corosync and pacemaker, after waiting up to 5 s for systemd to restart a failed pacemaker. Does
  * not wait if muster was told to stop, or if the start is only queued.
  */
-async function askWhenSettled({
+async function querySettledStates({
   ports,
   wakeup,
   stop,
   finished,
 }: RunContext): Promise<readonly (UnitState | undefined)[]> {
-  const giveUpAt = ports.clock.now() + restartSettles;
+  const giveUpAt = ports.clock.now() + restartTimeoutMs;
   for (;;) {
-    const [own, other] = await ports.systemd.list([corosync, pacemaker]);
-    const onItsWay = other && mayRun(other) && !isUp(other) && other.activeState !== 'inactive';
-    if (!onItsWay || stop.signal.aborted || ports.clock.now() >= giveUpAt) return [own, other];
+    const [corosyncState, pacemakerState] = await ports.systemd.list([corosync, pacemaker]);
+    const isRestarting =
+      pacemakerState && mayRun(pacemakerState) && !isUp(pacemakerState) && pacemakerState.activeState !== 'inactive';
+    if (!isRestarting || stop.signal.aborted || ports.clock.now() >= giveUpAt) return [corosyncState, pacemakerState];
     await wakeup.next(ports.clock, giveUpAt, finished);
   }
 }

@@ -23,7 +23,7 @@ export function table<Row>(rows: Iterable<readonly [name: string, row: Row]>): T
   const width = Math.ceil(Math.sqrt(unique.size));
   const places = new Map([...unique.keys()].map((name, i) => [name, { chunk: Math.floor(i / width), at: i % width }]));
 
-  const tableOf = (chunks: readonly (readonly Row[])[]): Table<Row> => ({
+  const fromChunks = (chunks: readonly (readonly Row[])[]): Table<Row> => ({
     size: places.size,
     get(name) {
       const place = places.get(name);
@@ -32,11 +32,11 @@ export function table<Row>(rows: Iterable<readonly [name: string, row: Row]>): T
     with(name, row) {
       const place = places.get(name);
       if (!place) throw new RangeError(`no row named ${name}`);
-      return tableOf(chunks.with(place.chunk, (chunks[place.chunk] ?? []).with(place.at, row)));
+      return fromChunks(chunks.with(place.chunk, (chunks[place.chunk] ?? []).with(place.at, row)));
     },
     rows: () => chunks.flat(),
   });
 
   const all = [...unique.values()];
-  return tableOf(Array.from({ length: width }, (_, i) => all.slice(i * width, (i + 1) * width)));
+  return fromChunks(Array.from({ length: width }, (_, i) => all.slice(i * width, (i + 1) * width)));
 }

@@ -18,14 +18,14 @@ export function comesBeforeDaemons(unit: string, config: Config): boolean {
 export async function letPass(unit: string, graph: JobGraph, systemd: Systemd): Promise<boolean> {
   if (!graph.has(unit)) return true;
   const atGate = graph.get(gateUnit) ?? [];
-  const gated = atGate.map(one => one.unit);
-  const job = atGate.find(one => one.unit === unit);
+  const gated = atGate.map(queued => queued.unit);
+  const job = atGate.find(queued => queued.unit === unit);
   if (!job || waitsForAny(graph, unit, gated)) return false;
   if ((await systemd.jobsBefore(job.id)).length !== 1) return true;
 
   // Since systemd 247, a job that ignores its ordering holds no other job back. systemd would notice that when another
   // job ahead of one ends.
-  const followers = (graph.get(unit) ?? []).filter(one => isOfTheSite(one.unit) && !gated.includes(one.unit));
+  const followers = (graph.get(unit) ?? []).filter(queued => isOfTheSite(queued.unit) && !gated.includes(queued.unit));
   if (await waitsOutside(followers, graph, systemd)) return false;
   return (await systemd.startAtOnce(unit)) === undefined;
 }
@@ -34,16 +34,16 @@ export async function letPass(unit: string, graph: JobGraph, systemd: Systemd): 
 export function hasOnlyDaemons(context: RunContext): boolean {
   const { config } = context;
   if (corosyncConditions(context).length > 0) return false;
-  const units = [...unitsOfTheStack(config), ...config.services.filter(isOwn).map(({ unit }) => unit)];
+  const units = [...listStackUnits(config), ...config.services.filter(isOwn).map(({ unit }) => unit)];
   return units.length > 0 && units.every(unit => clusterDaemons.includes(unit));
 }
 
 /** False if the file lists a service between corosync and pacemaker that systemd does not order there. */
 export function isStackInOrder({ config, unitStates }: RunContext, graph: JobGraph): boolean {
   if (daemonsOf(config).length === 0) return false;
-  const down = unitsOfTheStack(config).filter(unit => !isUp(unitStates.get(unit)));
+  const down = listStackUnits(config).filter(unit => !isUp(unitStates.get(unit)));
   if (down.every(unit => clusterDaemons.includes(unit))) return true;
-  return down.slice(1).every((unit, place) => waitsForAny(graph, unit, down.slice(place, place + 1)));
+  return down.slice(1).every((unit, index) => waitsForAny(graph, unit, down.slice(index, index + 1)));
 }
 
 /** True if systemd may skip corosync for a Condition…=. The queued pacemaker would then start without it. */
@@ -75,15 +75,15 @@ export function corosyncConditions({ progress, unitStates }: RunContext): UnitCo
 export function laterServicesToPark({ config, unitStates, progress }: RunContext, graph: JobGraph): string[] {
   const isDue = (unit: string) => !isUp(unitStates.get(unit)) && !progress.requested.has(unit);
   const later = behindTheCluster(config.services).filter(service => isOwn(service) && isDue(service.unit));
-  const first = later.findIndex(({ unit, requires }, place) => {
-    const before = later[place - 1]?.unit ?? daemonsOf(config).at(-1) ?? '';
+  const first = later.findIndex(({ unit, requires }, index) => {
+    const before = later[index - 1]?.unit ?? daemonsOf(config).at(-1) ?? '';
     return requires.length > 0 || !waitsForAny(graph, unit, [before]);
   });
   return first === -1 ? [] : later.slice(first).map(({ unit }) => unit);
 }
 
 /** Returns the services from the first daemon to the last. pacemaker does not wait for an optional corosync-qdevice. */
-function unitsOfTheStack({ services }: Config): string[] {
+function listStackUnits({ services }: Config): string[] {
   const units = services.filter(({ unit, required }) => required || unit !== qdevice).map(({ unit }) => unit);
   const isDaemon = (unit: string) => clusterDaemons.includes(unit);
   return units.slice(units.findIndex(isDaemon), units.findLastIndex(isDaemon) + 1);

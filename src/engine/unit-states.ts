@@ -27,27 +27,27 @@ export function createUnitStates(
   finished: AbortSignal,
 ): UnitStates {
   const states = new Map<string, UnitState>();
-  const known = new Map<string, Promise<UnitState>>();
+  const firstStates = new Map<string, Promise<UnitState>>();
   const listeners = new Map<Listener, string>();
   const record = (unit: string, state: UnitState): void => {
     states.set(unit, state);
     wakeup.poke();
-    for (const [listener, its] of listeners) if (its === unit) listener(state);
+    for (const [listener, listenedUnit] of listeners) if (listenedUnit === unit) listener(state);
   };
   const follow = (unit: string) => {
     const { promise, resolve, reject } = Promise.withResolvers<UnitState>();
     finished.addEventListener('abort', () => reject(finished.reason), { once: true });
-    known.set(unit, promise);
-    const changed: Listener = state => {
+    firstStates.set(unit, promise);
+    const onState: Listener = state => {
       resolve(state);
       record(unit, state);
     };
-    systemd.watch(unit, changed, finished);
+    systemd.watch(unit, onState, finished);
     return promise;
   };
 
   return {
-    follow: units => Promise.all(units.map(unit => known.get(unit) ?? follow(unit))),
+    follow: units => Promise.all(units.map(unit => firstStates.get(unit) ?? follow(unit))),
     get: unit => states.get(unit),
     async refresh(units) {
       const before = new Map(states);

@@ -74,12 +74,12 @@ const failsTheRun = (check: ServiceCheck): boolean => check.required && check.re
  * After `stack.settle`, a service gets this long to pass its check again. One check may fail while pacemaker elects a
  * new coordinator (DC), which takes some seconds.
  */
-const electionTime: Milliseconds = 10_000;
+const electionGraceMs: Milliseconds = 10_000;
 /** After muster has started pacemaker, its first check waits at most this long for the start of the next service. */
-const headStart: Milliseconds = 2000;
+const headStartMs: Milliseconds = 2000;
 /** muster watches a service for this long after its start, unless it has a built-in check for it. */
-const earlyDeathTime: Milliseconds = 3000;
-const unknown = {
+const earlyExitWindowMs: Milliseconds = 3000;
+const unknownCluster = {
   quorate: undefined,
   waitForAll: undefined,
   dc: undefined,
@@ -92,12 +92,12 @@ export class Verification {
   readonly #context: RunContext;
   readonly #abandoned: AbortSignal;
   readonly #checks: ServiceCheck[] = [];
-  readonly #proofs: Promise<void>[] = [];
+  readonly #verifications: Promise<void>[] = [];
   /** Aborts when corosync has gone down or can never work, so that muster stops waiting for pacemaker to join. */
   readonly #corosyncLost = new AbortController();
   #corosyncSeenAt: Milliseconds = -Infinity;
-  #pacemakerLook: ReadinessLook | undefined;
-  #cluster: ClusterView = unknown;
+  #pacemakerResult: ReadinessLook | undefined;
+  #cluster: ClusterView = unknownCluster;
 
   /** When the signal `abandoned` aborts, all readiness checks end, and this object reports no more events. */
   constructor(context: RunContext, abandoned: AbortSignal) {
@@ -119,19 +119,19 @@ export class Verification {
       isNextStarting,
       giveUpAt: this.#context.ports.clock.now() + service.readyTimeout,
     };
-    const proof = this.#prove(check);
+    const verification = this.#verifyService(check);
     // Avoid an unhandled rejection here. `finish` awaits the same promise, and throws its error.
-    proof.catch(logError);
+    verification.catch(logError);
     this.#checks.push(check);
-    this.#proofs.push(proof);
+    this.#verifications.push(verification);
   }
 
   /** True if a required service does not work, or is down again. */
   async hasFailed(): Promise<boolean> {
     // A service without a result may get another attempt. Its check wakes the run if it fails.
-    const judged = this.#checks.filter(({ required, result }) => required && result !== undefined);
-    const falls = await Promise.all(judged.map(check => this.#fallOf(check)));
-    return this.#checks.some(failsTheRun) || falls.some(Boolean);
+    const decided = this.#checks.filter(({ required, result }) => required && result !== undefined);
+    const exits = await Promise.all(decided.map(check => this.#confirmDown(check)));
+    return this.#checks.some(failsTheRun) || exits.some(Boolean);
   }
 
   /**
@@ -140,15 +140,15 @@ export class Verification {
   async finish(settle: Milliseconds): Promise<VerificationResult> {
     const { unitStates, examiner, ports, stop, finished } = this.#context;
     const checks = this.#checks;
-    await Promise.all(this.#proofs);
+    await Promise.all(this.#verifications);
     if (settle > 0 && checks.some(isReady) && !checks.some(failsTheRun)) await this.#settle(settle);
 
     // Looking for problems in the running cluster may take seconds. Do it before the last check of the services, so
     // that their result is fresh.
     const running = {
       units: checks.filter(isReady).map(({ unit }) => unit),
-      view: settle === 0 ? this.#pacemakerLook?.view : undefined,
-      node: this.#pacemakerLook?.node,
+      view: settle === 0 ? this.#pacemakerResult?.view : undefined,
+      node: this.#pacemakerResult?.node,
     };
     const signal = AbortSignal.any([stop.signal, finished]);
     const onNote = (finding: Finding): void => this.#context.emit({ type: 'finding', finding });
@@ -156,16 +156,17 @@ export class Verification {
     await this.#reportQuorum();
 
     // If systemd has restarted a service (Restart=) since it was ready, check its readiness again.
-    const restarts = (check: ServiceCheck) =>
+    const wasRestarted = (check: ServiceCheck) =>
       isReady(check) && check.wentDown && !hasFallen(unitStates.get(check.unit));
-    while (checks.some(restarts)) await Promise.all(checks.filter(restarts).map(check => this.#prove(check)));
+    while (checks.some(wasRestarted))
+      await Promise.all(checks.filter(wasRestarted).map(check => this.#verifyService(check)));
 
     // A ready service still fails if systemd now shows it as down. Check in start order, so that the cause is reported
     // before its effects.
     const failed: FailedService[] = [];
     for (const check of checks) {
-      const fall = isReady(check) ? await this.#fallOf(check) : undefined;
-      const failure = fall ?? this.#failureByCorosync(check, failed);
+      const exit = isReady(check) ? await this.#confirmDown(check) : undefined;
+      const failure = exit ?? this.#findFailureByCorosync(check, failed);
       if (failure) await this.#fail(check, failure, finished);
       if (check.result?.is === 'failed') failed.push(check.result.failure);
     }
@@ -173,7 +174,7 @@ export class Verification {
   }
 
   /** Returns a failure for a pacemaker that has lost its corosync. `earlier` are the failures of earlier services. */
-  #failureByCorosync(check: ServiceCheck, earlier: readonly FailedService[]): Failure | undefined {
+  #findFailureByCorosync(check: ServiceCheck, earlier: readonly FailedService[]): Failure | undefined {
     const { signal: lost } = this.#corosyncLost;
     if (check.unit !== pacemaker || !lost.aborted) return undefined;
 
@@ -186,24 +187,24 @@ export class Verification {
   }
 
   /** Waits until the service is ready or has failed, and stores the result in `check`. */
-  async #prove(check: ServiceCheck): Promise<void> {
+  async #verifyService(check: ServiceCheck): Promise<void> {
     const { unitStates, emit, stop, wakeup } = this.#context;
     const { unit } = check;
     const lost = this.#corosyncLost;
     const signal = AbortSignal.any([stop.signal, this.#abandoned, ...(unit === pacemaker ? [lost.signal] : [])]);
-    const fell = () => lost.abort(new Error('corosync went down, so pacemaker has no cluster to join'));
+    const onCorosyncDown = () => lost.abort(new Error('corosync went down, so pacemaker has no cluster to join'));
 
     try {
-      const failure = await this.#untilWorking(check, signal);
+      const failure = await this.#waitUntilWorking(check, signal);
       if (!failure) {
-        if (unit === corosync) unitStates.when(unit, hasFallen, fell, this.#abandoned);
+        if (unit === corosync) unitStates.when(unit, hasFallen, onCorosyncDown, this.#abandoned);
         const hasLeftStandby = unit === pacemaker && (await leaveStandby(this.#context, signal));
         if (hasLeftStandby) this.#reportCluster({ standby: false });
         check.result = { is: 'ready' };
       } else if ('is' in failure) {
         check.result = failure;
       } else {
-        if (unit === corosync && hasFallen(unitStates.get(unit))) fell();
+        if (unit === corosync && hasFallen(unitStates.get(unit))) onCorosyncDown();
         if (unit === corosync && failure.hopeless) lost.abort(new Error('pacemaker cannot work with this corosync'));
         await this.#fail(check, failure, signal);
       }
@@ -218,7 +219,7 @@ export class Verification {
   }
 
   /** Waits until the service is ready. One that dies straight after its start gets its remaining attempts. */
-  async #untilWorking(check: ServiceCheck, signal: AbortSignal): Promise<Failure | Failed | undefined> {
+  async #waitUntilWorking(check: ServiceCheck, signal: AbortSignal): Promise<Failure | Failed | undefined> {
     const { unitStates, ports } = this.#context;
     const { unit, start } = check;
     using listening = scope();
@@ -226,7 +227,8 @@ export class Verification {
 
     for (;;) {
       const activeAt = ports.clock.now();
-      const failure = (await this.#untilReady(check, signal)) ?? (await this.#earlyDeath(check, activeAt, signal));
+      const failure =
+        (await this.#pollUntilReady(check, signal)) ?? (await this.#watchForEarlyExit(check, activeAt, signal));
       if (!failure || failure.hopeless || !hasFallen(unitStates.get(unit))) return failure;
       if (wasStopped() || !start?.canRetryAfterDeath) return failure;
 
@@ -239,22 +241,27 @@ export class Verification {
   }
 
   /** Watches a ready service for its first seconds, because a start of Type=simple succeeds before the program has run. */
-  async #earlyDeath(check: ServiceCheck, activeAt: Milliseconds, signal: AbortSignal): Promise<Failure | undefined> {
+  async #watchForEarlyExit(
+    check: ServiceCheck,
+    activeAt: Milliseconds,
+    signal: AbortSignal,
+  ): Promise<Failure | undefined> {
     const { config, probes, progress, unitStates, ports } = this.#context;
     const { unit } = check;
-    const left = Math.min(activeAt + earlyDeathTime, check.giveUpAt) - ports.clock.now();
-    if (left <= 0 || !progress.started.has(unit) || unitStates.get(unit)?.subState === 'exited') return undefined;
+    const remainingMs = Math.min(activeAt + earlyExitWindowMs, check.giveUpAt) - ports.clock.now();
+    if (remainingMs <= 0 || !progress.started.has(unit) || unitStates.get(unit)?.subState === 'exited')
+      return undefined;
     // A service with a result is checked again because systemd has restarted it, so its start is long past.
     if (check.result !== undefined || probes.readiness(unit, config.stack)) return undefined;
 
-    await this.#untilFall(unit, signal, sleeping => ports.clock.sleep(left, sleeping));
-    return this.#fallOf(check);
+    await this.#runUnlessDown(unit, signal, sleeping => ports.clock.sleep(remainingMs, sleeping));
+    return this.#confirmDown(check);
   }
 
   /**
    * Checks the service until it works, goes down or has had its time. Returns undefined if it works. Rejects on abort.
    */
-  async #untilReady(check: ServiceCheck, signal: AbortSignal): Promise<Failure | undefined> {
+  async #pollUntilReady(check: ServiceCheck, signal: AbortSignal): Promise<Failure | undefined> {
     const { ports, emit, unitStates, progress } = this.#context;
     const { unit, giveUpAt } = check;
     const { clock } = ports;
@@ -263,19 +270,19 @@ export class Verification {
     await this.#letNextStart(check, readiness.every, signal);
 
     for (;;) {
-      const look = await this.#untilFall(unit, signal, checking => readiness.look(checking));
-      if (look) {
-        const { status, reason, reasonCode } = look;
-        this.#remember(unit, look);
+      const result = await this.#runUnlessDown(unit, signal, checking => readiness.look(checking));
+      if (result) {
+        const { status, reason, reasonCode } = result;
+        this.#cacheResult(unit, result);
         // When pacemaker reports a new coordinator (DC), read the quorum again. Quorum usually comes first, so the
         // stored value is probably outdated.
-        if (this.#cluster.quorate === false && isNewDc(look.cluster, this.#cluster)) await this.#reportQuorum();
-        this.#reportCluster(look.cluster);
+        if (this.#cluster.quorate === false && isNewDc(result.cluster, this.#cluster)) await this.#reportQuorum();
+        this.#reportCluster(result.cluster);
 
         if (status === 'met' && isUp(unitStates.get(unit))) {
           progress.ready.add(unit);
           emit({ type: 'service-ready', unit, detail: reason });
-          this.#watchForFall(check);
+          this.#reportWhenDown(check);
           return undefined;
         }
 
@@ -284,7 +291,7 @@ export class Verification {
         // administrator's own `ready:` check, a retry may help.
         if (status === 'broken')
           return { detail: `it cannot become ready: ${reason}`, reasonCode, hopeless: !check.ready };
-        last = look;
+        last = result;
       } else {
         const details = await ports.systemd.details(unit);
         signal.throwIfAborted();
@@ -293,7 +300,7 @@ export class Verification {
 
       if (clock.now() >= giveUpAt) break;
       const pause = Math.min(readiness.every, Math.max(1, giveUpAt - clock.now()));
-      if (look) await this.#untilFall(unit, signal, sleeping => clock.sleep(pause, sleeping));
+      if (result) await this.#runUnlessDown(unit, signal, sleeping => clock.sleep(pause, sleeping));
       else await clock.sleep(pause, signal);
     }
     return describeTimeout(check, unitStates.get(unit), last);
@@ -303,15 +310,15 @@ export class Verification {
    * Delays the first readiness check of pacemaker while the next service, usually pcsd, starts. pacemaker needs seconds
    * to come online anyway, and running crm_mon would only slow that service's start.
    */
-  async #letNextStart(check: ServiceCheck, every: Milliseconds, signal: AbortSignal): Promise<void> {
+  async #letNextStart(check: ServiceCheck, intervalMs: Milliseconds, signal: AbortSignal): Promise<void> {
     const { clock } = this.#context.ports;
     if (check.unit !== pacemaker || !this.#context.progress.started.has(pacemaker)) return;
 
-    const until = Math.min(clock.now() + headStart, check.giveUpAt);
-    const pause = (sleeping: AbortSignal) => clock.sleep(every, sleeping).then(() => true);
+    const until = Math.min(clock.now() + headStartMs, check.giveUpAt);
+    const pause = (sleeping: AbortSignal) => clock.sleep(intervalMs, sleeping).then(() => true);
 
-    while (check.isNextStarting() && clock.now() + every <= until) {
-      if (!(await this.#untilFall(check.unit, signal, pause))) return;
+    while (check.isNextStarting() && clock.now() + intervalMs <= until) {
+      if (!(await this.#runUnlessDown(check.unit, signal, pause))) return;
     }
   }
 
@@ -319,32 +326,36 @@ export class Verification {
    * Stores when corosync was last checked and what crm_mon showed, so that the end of the run need not query them
    * again.
    */
-  #remember(unit: string, look: ReadinessLook): void {
+  #cacheResult(unit: string, result: ReadinessLook): void {
     if (unit === corosync) this.#corosyncSeenAt = this.#context.ports.clock.now();
-    if (unit === pacemaker) this.#pacemakerLook = look;
+    if (unit === pacemaker) this.#pacemakerResult = result;
   }
 
   /**
    * Runs the callback `work` and resolves with its result. If the systemd unit goes down first, it aborts the callback
    * and resolves with false.
    */
-  async #untilFall<T>(unit: string, signal: AbortSignal, work: (until: AbortSignal) => Promise<T>): Promise<T | false> {
+  async #runUnlessDown<T>(
+    unit: string,
+    signal: AbortSignal,
+    work: (until: AbortSignal) => Promise<T>,
+  ): Promise<T | false> {
     signal.throwIfAborted();
     using listening = scope();
-    const fallen = new AbortController();
-    this.#context.unitStates.when(unit, hasFallen, () => fallen.abort(new Error('fallen')), listening.signal);
+    const wentDown = new AbortController();
+    this.#context.unitStates.when(unit, hasFallen, () => wentDown.abort(new Error('fallen')), listening.signal);
 
     try {
-      return !fallen.signal.aborted && (await work(AbortSignal.any([signal, fallen.signal])));
+      return !wentDown.signal.aborted && (await work(AbortSignal.any([signal, wentDown.signal])));
     } catch (error) {
       signal.throwIfAborted();
-      if (fallen.signal.aborted) return false;
+      if (wentDown.signal.aborted) return false;
       throw error;
     }
   }
 
   /** Watches a service that has passed its readiness check, and reports at once if it goes down again. */
-  #watchForFall(check: ServiceCheck): void {
+  #reportWhenDown(check: ServiceCheck): void {
     const report = (state: UnitState) => {
       check.wentDown = true;
       const reason = hasFallen(state) ? 'it went down' : `it went down and is ${stateOf(state)} now`;
@@ -355,7 +366,7 @@ export class Verification {
   }
 
   /** Returns a failure if the unit is down, and systemd confirms that when muster asks again. */
-  async #fallOf({ unit }: ServiceCheck): Promise<Failure | undefined> {
+  async #confirmDown({ unit }: ServiceCheck): Promise<Failure | undefined> {
     const { unitStates, ports } = this.#context;
     if (!hasFallen(unitStates.get(unit))) return undefined;
     const details = await ports.systemd.details(unit);
@@ -367,13 +378,13 @@ export class Verification {
     const { unitStates, emit, stop, ports } = this.#context;
     const ready = this.#checks.filter(isReady);
     emit({ type: 'stack-settling', duration });
-    const fall = Promise.withResolvers<UnitState>();
-    for (const { unit } of ready) unitStates.when(unit, hasFallen, fall.resolve, this.#abandoned);
-    if ((await within(fall.promise, duration, ports.clock, stop.signal)) !== timedOut) return;
+    const exit = Promise.withResolvers<UnitState>();
+    for (const { unit } of ready) unitStates.when(unit, hasFallen, exit.resolve, this.#abandoned);
+    if ((await within(exit.promise, duration, ports.clock, stop.signal)) !== timedOut) return;
 
     const checkAgain = async (check: ServiceCheck): Promise<void> => {
       const readiness = readinessFor(this.#context, check);
-      const giveUpAt = ports.clock.now() + electionTime;
+      const giveUpAt = ports.clock.now() + electionGraceMs;
       for (;;) {
         const { status, reason, reasonCode } = await readiness.look(stop.signal);
         if (status === 'met' || hasFallen(unitStates.get(check.unit))) return;
@@ -391,9 +402,9 @@ export class Verification {
    */
   async #reportQuorum(): Promise<void> {
     const { unitStates, emit, stop, ports } = this.#context;
-    const own = this.#checks.find(({ unit }) => unit === corosync);
-    if (!own || !isReady(own) || hasFallen(unitStates.get(corosync))) return;
-    const readiness = readinessFor(this.#context, own);
+    const corosyncCheck = this.#checks.find(({ unit }) => unit === corosync);
+    if (!corosyncCheck || !isReady(corosyncCheck) || hasFallen(unitStates.get(corosync))) return;
+    const readiness = readinessFor(this.#context, corosyncCheck);
     // Skip this query if corosync was checked a moment ago, as happens when all services were already running.
     if (ports.clock.now() - this.#corosyncSeenAt < readiness.every) return;
     const { status, reason, cluster } = await readiness.look(stop.signal);

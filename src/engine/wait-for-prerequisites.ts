@@ -21,11 +21,11 @@ const slowWaitMs: Milliseconds = 1000;
 /** Waits for the prerequisites and for the jobs ahead of the cluster, unless the cluster is already running. */
 export async function waitForPrerequisites(
   context: RunContext,
-  waits: Waits,
+  waiter: Waits,
   diagnostics: Inquiry,
 ): Promise<WaitResult> {
   const { config, ports, stop } = context;
-  const { queue, stopRequests } = waits;
+  const { queue, stopRequests } = waiter;
   const stack = stackOf(context);
   // The cluster is already up, so checking the node's set-up for problems now delays no start.
   if (stack === 'running' && !context.recover) void diagnostics.findings();
@@ -36,22 +36,22 @@ export async function waitForPrerequisites(
   }
   if (stack !== 'down') return { is: 'started-elsewhere', stack, when: whenStarted(context) };
 
-  waits.watchlist.startImplicitChecks();
+  waiter.watchlist.startImplicitChecks();
   const subscribing = Promise.all([watchJobsAhead(context, queue), stopRequests.heed()]);
   const subscriptions = await within(subscribing, config.deadline, ports.clock, stop.signal);
   if (subscriptions === timedOut) throw new SystemdError('systemd-late');
 
   const [jobsAhead] = subscriptions;
-  const wait = await diagnostics.checkIfSlow(waits.atTheGate(jobsAhead), slowWaitMs);
-  return wait.is === 'met' ? await confirmStart(context, waits) : wait;
+  const wait = await diagnostics.checkIfSlow(waiter.atTheGate(jobsAhead), slowWaitMs);
+  return wait.is === 'met' ? await confirmStart(context, waiter) : wait;
 }
 
 /** All prerequisites are met. A dry run, a disabled cluster or a conflicting unit still ends the run here. */
-async function confirmStart(context: RunContext, waits: Waits): Promise<WaitResult> {
-  const { queue } = waits;
-  warnOfUnproved(context, waits);
-  if (context.dryRun) return { is: 'ended', ending: dryRunEnding(context, waits) };
-  if (waits.missing.size === 0) warnIfMetAfterBoot(context, queue.keptBoot);
+async function confirmStart(context: RunContext, waiter: Waits): Promise<WaitResult> {
+  const { queue } = waiter;
+  warnOfUnverified(context, waiter);
+  if (context.dryRun) return { is: 'ended', ending: describeDryRun(context, waiter) };
+  if (waiter.missing.size === 0) warnIfMetAfterBoot(context, queue.keptBoot);
 
   const [disabled, conflict] = await Promise.all([
     heldAsDisabled(context, queue),
@@ -69,28 +69,28 @@ function hasPacemakerEnded({ progress, lastOwnStop = 0 }: RunContext): boolean {
  * Warns of each prerequisite that counts as met although muster could not verify it. The warning says how to make it
  * verifiable.
  */
-function warnOfUnproved(context: RunContext, { watchlist }: Waits): void {
+function warnOfUnverified(context: RunContext, { watchlist }: Waits): void {
   for (const { name } of context.config.prerequisites) {
     const { status, reason, hint } = watchlist.observationOf(name);
     if (status === 'met' && hint !== undefined) warn(context, 'unproved', `prerequisite ${name}: ${reason}`, hint);
   }
 }
 
-function dryRunEnding(context: RunContext, waits: Waits): Ending {
+function describeDryRun(context: RunContext, waiter: Waits): Ending {
   const skips = context.progress.leftOut;
-  const isUnmet = (name: string) => !skips.has(name) && waits.watchlist.observationOf(name).status !== 'met';
-  const waiting = context.config.services.filter(service => waits.waitsFor(service));
-  const later = clauses(
-    ...waiting.map(one => listing(`${one.unit} would then wait for`, one.requires.filter(isUnmet))),
+  const isUnmet = (name: string) => !skips.has(name) && waiter.watchlist.observationOf(name).status !== 'met';
+  const waiting = context.config.services.filter(service => waiter.waitsFor(service));
+  const laterWaits = clauses(
+    ...waiting.map(service => listing(`${service.unit} would then wait for`, service.requires.filter(isUnmet))),
   );
 
-  const without = namesLeftOut(context);
-  const first = without.filter(name => skips.get(name)?.by === undefined);
-  const onRequest = without.filter(name => !first.includes(name));
+  const skipped = namesLeftOut(context);
+  const needingStart = skipped.filter(name => skips.get(name)?.by === undefined);
+  const onRequest = skipped.filter(name => !needingStart.includes(name));
 
-  const what = `everything${without.length > 0 ? ' else' : ''} that ${later ? 'corosync needs' : 'is required'}`;
-  const met = `dry run: ${what} is met, so muster up would start the services ${first.length > 0 ? 'then' : 'now'}`;
-  const unchecked = listing('not checked, because muster up starts a unit for it first:', first);
-  const reason = clauses(met, later, listing('skipped:', onRequest), unchecked);
-  return { outcome: waits.missing.size + without.length > 0 ? 'degraded' : 'ready', reason, advice: '' };
+  const subject = `everything${skipped.length > 0 ? ' else' : ''} that ${laterWaits ? 'corosync needs' : 'is required'}`;
+  const met = `dry run: ${subject} is met, so muster up would start the services ${needingStart.length > 0 ? 'then' : 'now'}`;
+  const unchecked = listing('not checked, because muster up starts a unit for it first:', needingStart);
+  const reason = clauses(met, laterWaits, listing('skipped:', onRequest), unchecked);
+  return { outcome: waiter.missing.size + skipped.length > 0 ? 'degraded' : 'ready', reason, advice: '' };
 }

@@ -37,7 +37,7 @@ export type WaitResult =
 type Reloaded = { readonly is: 'reloaded' };
 
 /** The prerequisites that muster waits for before it starts corosync. */
-interface GatePrerequisites {
+interface ClusterPrerequisites {
   /** The names of all prerequisites that come before corosync. */
   readonly all: ReadonlySet<string>;
   /** The names of the prerequisites that this wait is for. A retry of corosync waits only for the required ones. */
@@ -68,12 +68,12 @@ export class Waits {
    * Set once the first wait for prerequisites has succeeded. A retry of corosync reuses its watcher of blocking systemd
    * jobs, and its list of the prerequisites that were not met.
    */
-  #passed: { readonly gate: Gate; readonly missing: readonly string[] } | undefined;
+  #firstWait: { readonly jobsAhead: Gate; readonly missing: readonly string[] } | undefined;
   /**
    * The time already spent waiting before starts of corosync. All those waits share one deadline. The pause after a
    * crash does not count.
    */
-  #spent: Milliseconds = 0;
+  #waitedMs: Milliseconds = 0;
   /** The time by which this run has extended its deadline. */
   #renewedBy: Milliseconds = 0;
   #lacksRequired = false;
@@ -95,21 +95,21 @@ export class Waits {
    * Waits until corosync may start: all required prerequisites are met at the same moment, and no systemd job is queued
    * ahead of the cluster.
    */
-  async atTheGate(gate: Gate): Promise<WaitResult> {
+  async atTheGate(jobsAhead: Gate): Promise<WaitResult> {
     const { ports, adminRequests, progress } = this.#context;
     const began = Math.max(ports.clock.now(), progress.pausedUntil);
-    adminRequests.accept(this.#passed ? ['skip'] : ['skip', 'reload']);
+    adminRequests.accept(this.#firstWait ? ['skip'] : ['skip', 'reload']);
 
     try {
       for (;;) {
         this.queue.startWaiting();
-        const result = await this.#untilOpen(gate, began);
+        const result = await this.#waitUntilClear(jobsAhead, began);
         if (result.is !== 'reloaded') return result;
       }
     } finally {
       adminRequests.accept([]);
       this.#peers.watchIf(false);
-      this.#spent += ports.clock.now() - began;
+      this.#waitedMs += ports.clock.now() - began;
     }
   }
 
@@ -118,9 +118,9 @@ export class Waits {
    * not happen.
    */
   async beforeRetry(): Promise<Ending | undefined> {
-    if (!this.#passed) return undefined;
-    this.missing = new Set(this.#passed.missing);
-    const result = await this.atTheGate(this.#passed.gate);
+    if (!this.#firstWait) return undefined;
+    this.missing = new Set(this.#firstWait.missing);
+    const result = await this.atTheGate(this.#firstWait.jobsAhead);
     if (result.is === 'ended') return result.ending;
     await this.queue.startAgain();
     return undefined;
@@ -130,11 +130,11 @@ export class Waits {
    * Waits for the prerequisites, the pause after a crash, systemd's jobs ahead of the cluster, a ring's carrier, and
    * the random delay `stack.stagger`. After any change it checks all of them again.
    */
-  async #untilOpen(gate: Gate, began: Milliseconds): Promise<WaitResult | Reloaded> {
+  async #waitUntilClear(jobsAhead: Gate, began: Milliseconds): Promise<WaitResult | Reloaded> {
     const context = this.#context;
     const { config, ports } = context;
-    const isFirst = !this.#passed;
-    const prerequisites = gatePrerequisites(config, isFirst);
+    const isFirst = !this.#firstWait;
+    const prerequisites = selectClusterPrerequisites(config, isFirst);
     const { all, awaited } = prerequisites;
     // The random delay of `stack.stagger` applies only before the first start of corosync, and not before a retry.
     let startAt = isFirst ? undefined : 0;
@@ -143,25 +143,25 @@ export class Waits {
     this.#reportedNames = '';
 
     for (;;) {
-      const early = this.#obeyOrders() ?? this.#resultFromUnits();
-      if (early) return early;
+      const interruption = this.#applyAdminRequests() ?? this.#findResultFromUnits();
+      if (interruption) return interruption;
 
-      const deadlineAt = this.#deadlineAt(began);
-      const { verdict, statuses } = this.#decideAtTheGate(prerequisites, deadlineAt);
-      if (isUnmet(verdict)) return { is: 'ended', ending: this.#unmetAtTheGate(verdict, statuses) };
-      const wakeAt = this.#wakeAt(verdict);
+      const deadlineAt = this.#renewDeadlineIfDue(began);
+      const { verdict, statuses } = this.#advanceWait(prerequisites, deadlineAt);
+      if (isUnmet(verdict)) return { is: 'ended', ending: this.#describeBlockedStart(verdict, statuses) };
+      const wakeAt = this.#getWakeTime(verdict);
       if (wakeAt !== undefined) {
         wokenAt = await this.#sleep(wakeAt);
         continue;
       }
 
-      const jobs = gate.blockers();
+      const jobs = jobsAhead.blockers();
       this.#reportJobs(jobs);
       if (jobs.length > 0) {
         const isDeadline = ports.clock.now() >= deadlineAt;
-        if (await gate.giveUp(isDeadline)) continue;
+        if (await jobsAhead.giveUp(isDeadline)) continue;
         if (isDeadline) return { is: 'ended', ending: await blockedEnding(context, jobs) };
-        wokenAt = await gate.recheckDuring(this.#sleep(deadlineAt));
+        wokenAt = await jobsAhead.recheckDuring(this.#sleep(deadlineAt));
         continue;
       }
 
@@ -172,7 +172,7 @@ export class Waits {
         continue;
       }
 
-      startAt ??= ports.clock.now() + stagger(context);
+      startAt ??= ports.clock.now() + beginStagger(context);
       if (ports.clock.now() < startAt) {
         wokenAt = await this.#sleep(startAt);
         continue;
@@ -182,7 +182,7 @@ export class Waits {
       const hasRechecked = await this.watchlist.refresh(wokenAt, awaited);
       if (hasRechecked || context.adminRequests.queue.length > 0) continue;
 
-      this.#passGate(gate, all, statuses, deadlineAt);
+      this.#finishWait(jobsAhead, all, statuses, deadlineAt);
       return { is: 'met' };
     }
   }
@@ -191,9 +191,9 @@ export class Waits {
    * Returns the time at which the wait that `began` then ends. In a long wait at boot the deadline begins anew, because
    * systemd logs six lines for each restart of muster.service.
    */
-  #deadlineAt(began: Milliseconds): Milliseconds {
+  #renewDeadlineIfDue(began: Milliseconds): Milliseconds {
     const { config, ports, emit } = this.#context;
-    const deadlineAt = began + config.deadline + this.#renewedBy - this.#spent;
+    const deadlineAt = began + config.deadline + this.#renewedBy - this.#waitedMs;
     const isRenewed =
       this.#lacksRequired && ports.clock.now() >= deadlineAt && mayRenew(this.#context, this.#renewedBy);
     if (!isRenewed) return deadlineAt;
@@ -203,7 +203,7 @@ export class Waits {
   }
 
   /** Returns a result if somebody has started, masked or stopped the cluster's units, so that waiting is pointless. */
-  #resultFromUnits(): WaitResult | undefined {
+  #findResultFromUnits(): WaitResult | undefined {
     const { config, unitStates } = this.#context;
     const stack = this.queue.bootWait.isRequested ? 'starting' : stackOf(this.#context);
     if (stack !== 'down') return { is: 'started-elsewhere', stack, when: 'during-wait' };
@@ -218,26 +218,26 @@ export class Waits {
    * Decides whether the prerequisites allow corosync to start. While some are unmet, it may also probe the peers'
    * corosync, start units that muster has postponed, and report the wait.
    */
-  #decideAtTheGate({ awaited, lastFirst, optional }: GatePrerequisites, deadlineAt: Milliseconds): WaitDecision {
+  #advanceWait({ awaited, lastFirst, optional }: ClusterPrerequisites, deadlineAt: Milliseconds): WaitDecision {
     const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited, this.#peers);
     this.#peers.watchIf(optional.some(({ name }) => isOpen(statuses.get(name)?.is)));
     this.#peers.giveUpIfDue(lastFirst, statuses);
     this.#lacksRequired = lastFirst.some(({ name, required }) => required && isOpen(statuses.get(name)?.is));
     this.queue.doom = doomOf(lastFirst, statuses, this.watchlist);
-    if (verdict.is === 'waiting' && this.#passed) this.#reportWait(corosync, awaited, statuses);
+    if (verdict.is === 'waiting' && this.#firstWait) this.#reportWait(corosync, awaited, statuses);
     return { verdict, statuses };
   }
 
-  #unmetAtTheGate(unmet: Unmet, statuses: WaitStatuses): Ending {
+  #describeBlockedStart(unmet: Unmet, statuses: WaitStatuses): Ending {
     return {
-      ...this.#unmetEnding(unmet, statuses),
+      ...this.#describeUnmet(unmet, statuses),
       retriesAtBoot: this.#context.progress.isUntouched,
-      blockers: this.#blockersOf(unmet.names),
+      blockers: this.#listBlockers(unmet.names),
     };
   }
 
   /** Returns the time until which a prerequisite or the pause after a crash delays the start, if either does. */
-  #wakeAt(verdict: WaitDecision['verdict']): Milliseconds | undefined {
+  #getWakeTime(verdict: WaitDecision['verdict']): Milliseconds | undefined {
     const { ports, progress } = this.#context;
     if (verdict.is === 'waiting') return verdict.wakeAt;
     return ports.clock.now() < progress.pausedUntil ? progress.pausedUntil : undefined;
@@ -252,15 +252,15 @@ export class Waits {
    * Ends the wait before corosync. Records the optional and skipped prerequisites that are not met, and stops reporting
    * changes of corosync's prerequisites.
    */
-  #passGate(gate: Gate, all: ReadonlySet<string>, statuses: WaitStatuses, deadlineAt: Milliseconds): void {
-    const isFirst = !this.#passed;
+  #finishWait(jobsAhead: Gate, all: ReadonlySet<string>, statuses: WaitStatuses, deadlineAt: Milliseconds): void {
+    const isFirst = !this.#firstWait;
     if (isFirst) this.#context.emit({ type: 'gate-passed' });
 
     // A retry waits only for required prerequisites, so evaluate all of them now to report the optional ones too.
     const latest = isFirst ? statuses : this.watchlist.decide(deadlineAt, all, this.#peers).statuses;
-    const missing = notHolding(all, latest);
+    const missing = listUnmet(all, latest);
     this.missing = new Set(missing);
-    this.#passed ??= { gate, missing };
+    this.#firstWait ??= { jobsAhead, missing };
     this.watchlist.hush(all);
   }
 
@@ -272,23 +272,23 @@ export class Waits {
   }
 
   /** Clears the way for a service. Returns the run's result if it must not start. */
-  async beforeStart(service: Service, earlier: Verification): Promise<Ending | undefined> {
-    const held = await this.#heldByStop();
+  async beforeStart(service: Service, verifier: Verification): Promise<Ending | undefined> {
+    const held = await this.#checkStopRequests();
     if (held) return held;
     await this.queue.letThrough(service.unit);
     // That may have waited for parking to end, and a new request would overrule a stop of that time.
-    const heldSince = this.queue.holds(service.unit) ? undefined : await this.#heldByStop();
+    const heldSince = this.queue.holds(service.unit) ? undefined : await this.#checkStopRequests();
     if (heldSince) return heldSince;
-    return this.waitsFor(service) ? this.#untilRequiredHold(service, earlier) : undefined;
+    return this.waitsFor(service) ? this.#waitForRequires(service, verifier) : undefined;
   }
 
-  async #heldByStop(): Promise<Ending | undefined> {
+  async #checkStopRequests(): Promise<Ending | undefined> {
     if (stackOf(this.#context) !== 'down' || this.queue.bootWait.isRequested) return undefined;
     return this.stopRequests.heldNow();
   }
 
   /** Waits, with a new deadline, for the prerequisites in the service's `requires`. */
-  async #untilRequiredHold(service: Service, earlier: Verification): Promise<Ending | undefined> {
+  async #waitForRequires(service: Service, verifier: Verification): Promise<Ending | undefined> {
     const { unit, requires } = service;
     const { config, ports, unitStates, adminRequests, progress, emit } = this.#context;
     const awaited = new Set(requires);
@@ -299,13 +299,13 @@ export class Waits {
 
     try {
       for (;;) {
-        this.#obeyOrders();
+        this.#applyAdminRequests();
         // Somebody else has started the service meanwhile, so stop waiting for its prerequisites.
         if (isUp(unitStates.get(unit))) return undefined;
 
         const { verdict, statuses } = this.watchlist.decide(deadlineAt, awaited);
         if (isUnmet(verdict)) {
-          const ending = this.#unmetEnding(verdict, statuses);
+          const ending = this.#describeUnmet(verdict, statuses);
           const reason = `${unit} was not started: ${ending.reason}`;
           progress.handled.add(unit);
           emit({ type: 'service-skipped', unit, cause: 'requires', detail: reason });
@@ -315,11 +315,11 @@ export class Waits {
         if (verdict.is === 'holds') {
           const hasRechecked = await this.watchlist.refresh(wokenAt, awaited);
           if (hasRechecked || adminRequests.queue.length > 0) continue;
-          for (const name of notHolding(awaited, statuses)) this.missing.add(name);
+          for (const name of listUnmet(awaited, statuses)) this.missing.add(name);
           return undefined;
         }
 
-        if (await earlier.hasFailed())
+        if (await verifier.hasFailed())
           return failedBy(unit, `${unit} was not started: a service before it does not work`);
         this.#reportWait(unit, awaited, statuses);
         wokenAt = await this.#sleep(verdict.wakeAt);
@@ -344,9 +344,9 @@ export class Waits {
    * lists.
    */
   awaitedBy(services: readonly Service[]): ReadonlySet<string> {
-    const earlierOf = new Map(this.#context.config.prerequisites.map(({ name, after }) => [name, after]));
+    const afterByName = new Map(this.#context.config.prerequisites.map(({ name, after }) => [name, after]));
     const names = new Set(services.flatMap(service => (this.waitsFor(service) ? service.requires : [])));
-    for (const name of names) for (const earlier of earlierOf.get(name) ?? []) names.add(earlier);
+    for (const name of names) for (const earlier of afterByName.get(name) ?? []) names.add(earlier);
     return names;
   }
 
@@ -361,30 +361,30 @@ export class Waits {
    * Carries out queued `muster skip` and reload commands. After a reload, returns a result that restarts the wait, or
    * all of muster if `services` or `stack` changed.
    */
-  #obeyOrders(): WaitResult | Reloaded | undefined {
+  #applyAdminRequests(): WaitResult | Reloaded | undefined {
     const { queue } = this.#context.adminRequests;
-    for (let order = queue.shift(); order; order = queue.shift()) {
-      if (order.is === 'skip') this.watchlist.skip(order.name, order.by);
-      if (order.is !== 'reload') continue;
+    for (let request = queue.shift(); request; request = queue.shift()) {
+      if (request.is === 'skip') this.watchlist.skip(request.name, request.by);
+      if (request.is !== 'reload') continue;
 
-      const fixed = changedFixedKeys(this.#context.config, order.config);
-      if (fixed.length > 0 && order.mayRestart && this.#context.progress.isUntouched) {
-        const reason = `${fixed.join(' and ')} changed in the file, so muster begins again with the new one`;
+      const unreloadable = changedFixedKeys(this.#context.config, request.config);
+      if (unreloadable.length > 0 && request.mayRestart && this.#context.progress.isUntouched) {
+        const reason = `${unreloadable.join(' and ')} changed in the file, so muster begins again with the new one`;
         return { is: 'ended', ending: { outcome: 'late', reason, advice: '' } };
       }
-      reload(this.#context, this.watchlist, withRelaxedTimeouts(order.config, this.#context));
+      reload(this.#context, this.watchlist, withRelaxedTimeouts(request.config, this.#context));
       return { is: 'reloaded' };
     }
     return undefined;
   }
 
-  #blockersOf(names: readonly string[]): Blocker[] {
+  #listBlockers(names: readonly string[]): Blocker[] {
     const unmet = this.#context.config.prerequisites.filter(({ name }) => names.includes(name));
     return unmet.map(({ name, spec }) => ({ name, kind: spec.kind }));
   }
 
   #reportWait(unit: string, awaited: ReadonlySet<string>, statuses: WaitStatuses): void {
-    const prerequisites = notHolding(awaited, statuses).filter(name => statuses.get(name)?.is !== 'skipped');
+    const prerequisites = listUnmet(awaited, statuses).filter(name => statuses.get(name)?.is !== 'skipped');
     if (prerequisites.join() !== this.#reportedNames)
       this.#context.emit({ type: 'service-waiting', unit, prerequisites });
     this.#reportedNames = prerequisites.join();
@@ -394,41 +394,41 @@ export class Waits {
    * Returns the run's result if prerequisites are broken (exit status 4) or late (124). At boot, `retriesAtBoot` can
    * turn the 4 into 124.
    */
-  #unmetEnding({ is, names }: Unmet, statuses: WaitStatuses): Ending {
+  #describeUnmet({ is, names }: Unmet, statuses: WaitStatuses): Ending {
     const [first = ''] = names;
     const { reason, hint, reasonCode } = this.watchlist.observationOf(first);
-    const alone = names.length === 1;
+    const isSingle = names.length === 1;
     const shown = names.slice(0, mostNamed);
     const more = names.length > shown.length ? `; and ${names.length - shown.length} more` : '';
-    const each = shown.map(name => `${name} (${this.watchlist.observationOf(name).reason})`).join('; ') + more;
-    const describe = (ofOne: string, ofMany: string) =>
-      alone ? `prerequisite ${first} ${ofOne}: ${reason}` : `${names.length} prerequisites ${ofMany}: ${each}`;
+    const reasons = shown.map(name => `${name} (${this.watchlist.observationOf(name).reason})`).join('; ') + more;
+    const describe = (singular: string, plural: string) =>
+      isSingle ? `prerequisite ${first} ${singular}: ${reason}` : `${names.length} prerequisites ${plural}: ${reasons}`;
 
     const checkNow = `to check it now: muster check ${shellLine(shown)}`;
     const ending = { outcome: is, culprit: first, reasonCode, rerunCommand: 'muster up' };
-    const others = alone ? '' : `; for the other ${names.length === 2 ? 'one' : 'ones'}: muster report`;
+    const others = isSingle ? '' : `; for the other ${names.length === 2 ? 'one' : 'ones'}: muster report`;
     if (is === 'broken')
       return { ...ending, reason: describe('is broken', 'are broken'), advice: (hint ?? checkNow) + others };
 
     const status = statuses.get(first);
-    const own = alone ? 'within its timeout' : 'in time';
+    const ownLimit = isSingle ? 'within its timeout' : 'in time';
     const limit =
-      status?.is === 'late' && status.limit === 'timeout' ? own : withinDeadline(this.#context.config.deadline);
-    const advice = alone && hint !== undefined ? `${hint}; ${checkNow}` : checkNow;
+      status?.is === 'late' && status.limit === 'timeout' ? ownLimit : withinDeadline(this.#context.config.deadline);
+    const advice = isSingle && hint !== undefined ? `${hint}; ${checkNow}` : checkNow;
     // At boot the deadline ends only this invocation, and not the wait.
     if (isBoot(this.#context)) return { ...ending, reason: describe('is still not met', 'are still not met'), advice };
     return { ...ending, reason: describe(`was not met ${limit}`, `were not met ${limit}`), advice };
   }
 }
 
-function gatePrerequisites(config: Config, isFirst: boolean): GatePrerequisites {
-  const behind = behindTheGate(config);
-  const ofTheGate = config.prerequisites.filter(({ name }) => !behind.has(name));
-  const all = new Set(ofTheGate.map(({ name }) => name));
+function selectClusterPrerequisites(config: Config, isFirst: boolean): ClusterPrerequisites {
+  const ofLaterServices = behindTheGate(config);
+  const beforeCorosync = config.prerequisites.filter(({ name }) => !ofLaterServices.has(name));
+  const all = new Set(beforeCorosync.map(({ name }) => name));
 
   // The failed start has cost time, so a retry does not wait for an optional prerequisite that was lost meanwhile.
-  const awaited = isFirst ? all : new Set(ofTheGate.filter(({ required }) => required).map(({ name }) => name));
-  const lastFirst = ofTheGate.filter(({ name }) => awaited.has(name)).toReversed();
+  const awaited = isFirst ? all : new Set(beforeCorosync.filter(({ required }) => required).map(({ name }) => name));
+  const lastFirst = beforeCorosync.filter(({ name }) => awaited.has(name)).toReversed();
   return { all, awaited, lastFirst, optional: lastFirst.filter(({ required }) => !required) };
 }
 
@@ -438,13 +438,13 @@ export const withinDeadline = (deadline: Milliseconds): string => `within the de
  * Picks a random delay of up to `stack.stagger`. It begins once the prerequisites are met, because nodes that waited
  * for the same thing would otherwise start together.
  */
-function stagger({ config, ports, dryRun, emit }: RunContext): Milliseconds {
+function beginStagger({ config, ports, dryRun, emit }: RunContext): Milliseconds {
   if (dryRun || config.stack.stagger === 0) return 0;
   const delay = Math.round(ports.random() * config.stack.stagger);
   emit({ type: 'stack-staggered', delay });
   return delay;
 }
 
-function notHolding(names: ReadonlySet<string>, statuses: WaitStatuses): string[] {
+function listUnmet(names: ReadonlySet<string>, statuses: WaitStatuses): string[] {
   return [...names].filter(name => statuses.get(name)?.is !== 'holds');
 }

@@ -13,7 +13,7 @@ export const notYet: Observation = { status: 'unknown', reason: 'not checked yet
  * While a prerequisite stays met, muster reports changed details, such as a clock offset, at most this often. They may
  * change at each check for hours.
  */
-const detailsEvery: Milliseconds = 60_000;
+const detailIntervalMs: Milliseconds = 60_000;
 const startedByMuster = 'would be started by muster, so it is not waited for';
 
 /** Records what muster has observed of one prerequisite, and how much of that it has reported. */
@@ -33,18 +33,18 @@ export class Watch {
   /** True if a dry run has skipped the prerequisite, because only a start would meet it. */
   needsStart = false;
   readonly #context: RunContext;
-  readonly #onNews: (watch: Watch) => void;
+  readonly #onChange: (watch: Watch) => void;
   readonly #condition: Condition;
   readonly #end = new AbortController();
   /** The reasons why starts of the prerequisite's units failed. */
   readonly #notes = new Set<string>();
-  #seen = { observation: notYet, at: -Infinity };
+  #latest = { observation: notYet, at: -Infinity };
   #reported = { observation: notYet, at: -Infinity };
   #caughtUpAt = -Infinity;
   #metSince: Milliseconds | undefined;
   #firstMetAt: Milliseconds | undefined;
   /** The last reason why the prerequisite was not met. */
-  #lostBy = '';
+  #unmetReason = '';
   /**
    * The last failure of an optional prerequisite's unit. muster starts the unit again, but no longer delays the cluster
    * for it.
@@ -52,14 +52,14 @@ export class Watch {
   #failure: Observation | undefined;
   #isChecking = false;
   /** The latest result from before the wait. */
-  #early: { readonly seen: Observation; readonly at: Milliseconds } | undefined;
+  #earlyResult: { readonly seen: Observation; readonly at: Milliseconds } | undefined;
 
   /**
-   * `onNews` is called when a check or a skip may have changed the prerequisite's status. It is not called when a time
+   * `onChange` is called when a check or a skip may have changed the prerequisite's status. It is not called when a time
    * limit passes.
    */
-  constructor(context: RunContext, prerequisite: Prerequisite, onNews: (watch: Watch) => void) {
-    this.#onNews = onNews;
+  constructor(context: RunContext, prerequisite: Prerequisite, onChange: (watch: Watch) => void) {
+    this.#onChange = onChange;
     this.name = prerequisite.name;
     this.prerequisite = prerequisite;
     this.#context = context;
@@ -87,31 +87,31 @@ export class Watch {
     const { name, required, after, timeout, stable } = this.prerequisite;
     const times = { watchedAt: this.watchedAt, metSince: this.#metSince, firstMetAt: this.#firstMetAt };
     const { status } = this.observation;
-    const wasChecked = this.#seen.at !== -Infinity;
+    const wasChecked = this.#latest.at !== -Infinity;
     const waiting = { awaited, isSkipped: this.isSkipped, isCutShort: mustStart && awaited && !required };
     return { name, required, after, timeout, stable, status, wasChecked, ...waiting, ...times };
   }
 
   /**
-   * Starts the prerequisite's units, if it has any, and begins its checks. In a dry run, `unproved` names a skipped
+   * Starts the prerequisite's units, if it has any, and begins its checks. In a dry run, `skippedDependency` names a skipped
    * prerequisite in this one's `after`, so this one may be skipped too.
    */
-  begin(unproved: string | undefined, isAwaited: () => boolean): void {
+  begin(skippedDependency: string | undefined, isAwaited: () => boolean): void {
     const { signal } = this.#end;
-    const watch = () => this.startChecks();
+    const startChecks = () => this.startChecks();
     this.watchedAt = this.#context.ports.clock.now();
     this.#context.emit({ type: 'prerequisite-watched', name: this.name });
-    if (this.#early) this.#observe(this.#early.seen, this.#early.at);
+    if (this.#earlyResult) this.#observe(this.#earlyResult.seen, this.#earlyResult.at);
     const { starts = [], actions = [] } = this.#condition;
-    const needsNoStart = starts.length + actions.length === 0 && unproved === undefined;
+    const needsNoStart = starts.length + actions.length === 0 && skippedDependency === undefined;
     if (needsNoStart) {
-      watch();
+      startChecks();
       return;
     }
 
     // Begin the checks only after systemd has queued the start, so that an earlier failure of the unit does not count
     // as `broken`.
-    this.#start(unproved, isAwaited, signal).then(watch).catch(ignoreAbort(signal));
+    this.#startUnitsAndActions(skippedDependency, isAwaited, signal).then(startChecks).catch(ignoreAbort(signal));
   }
 
   /** This may come before `begin`. Until then no result is reported, and no time limit runs. */
@@ -120,24 +120,28 @@ export class Watch {
     if (this.#isChecking || signal.aborted) return;
     this.#isChecking = true;
     this.#condition.watch((seen, at = this.#context.ports.clock.now()) => {
-      if (this.watchedAt === undefined) this.#early = { seen, at };
+      if (this.watchedAt === undefined) this.#earlyResult = { seen, at };
       else this.#observe(seen, at);
     }, signal);
   }
 
-  async #start(unproved: string | undefined, isAwaited: () => boolean, signal: AbortSignal): Promise<void> {
-    const prompted = { note: this.#note, isAwaited, signal };
+  async #startUnitsAndActions(
+    skippedDependency: string | undefined,
+    isAwaited: () => boolean,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const handle = { note: this.#note, isAwaited, signal };
     const { dryRun } = this.#context;
     const { starts = [], actions = [] } = this.#condition;
 
     if (actions.length > 0 && !dryRun) {
       const isMet = (await this.#condition.look(signal)).status === 'met';
-      for (const action of actions) repeatAction(this.#context, action, prompted, isMet).catch(ignoreAbort(signal));
+      for (const action of actions) repeatAction(this.#context, action, handle, isMet).catch(ignoreAbort(signal));
     }
 
-    const started = await Promise.all(starts.map(unit => startPrerequisite(this.#context, unit, prompted)));
+    const started = await Promise.all(starts.map(unit => startPrerequisite(this.#context, unit, handle)));
     const wouldStart = started.includes('would-start') || (dryRun && actions.length > 0);
-    const follows = unproved && `comes after ${unproved}, so it is not waited for either`;
+    const follows = skippedDependency && `comes after ${skippedDependency}, so it is not waited for either`;
     const skipReason = wouldStart ? startedByMuster : follows;
     if (skipReason !== undefined) await this.#skipInDryRun(skipReason);
   }
@@ -150,7 +154,7 @@ export class Watch {
   readonly #note = (text: string): void => {
     this.#notes.add(text);
     if (this.observation.status === 'met' || this.#end.signal.aborted) return;
-    this.#observe(this.#seen.observation, this.#seen.at);
+    this.#observe(this.#latest.observation, this.#latest.at);
   };
 
   /** A dry run starts nothing. So it checks once, and skips the prerequisite unless it is met or broken anyway. */
@@ -167,7 +171,7 @@ export class Watch {
    * Keeps an optional prerequisite `broken` while muster restarts its failed unit, so that the cluster does not wait
    * for it again.
    */
-  #unlessGivenUp(seen: Observation): Observation {
+  #latchOptionalFailure(seen: Observation): Observation {
     if (this.prerequisite.required || !isBoot(this.#context) || !this.#condition.starts?.length) return seen;
     // An entry with its own timeout says how long the further starts are worth waiting for.
     if (this.prerequisite.timeout !== undefined && this.prerequisite.spec.kind === 'unit') return seen;
@@ -179,29 +183,29 @@ export class Watch {
 
   #observe(observed: Observation, at = this.#context.ports.clock.now()): void {
     const { ports, progress, wakeup } = this.#context;
-    const seen = this.#unlessGivenUp(observed);
+    const seen = this.#latchOptionalFailure(observed);
     // After systemd has restarted muster, a broken required prerequisite counts as merely unmet, because an
     // administrator may repair it. That ends once a service is requested.
     const mayBeRepaired = this.prerequisite.required && isRestarted(this.#context) && progress.isUntouched;
     const status = seen.status === 'broken' && mayBeRepaired ? 'unmet' : seen.status;
     const hasCarrierChanged = seen.missingCarrier !== this.observation.missingCarrier;
-    const isNews = status !== this.observation.status || hasCarrierChanged || this.#seen.at === -Infinity;
+    const hasChanged = status !== this.observation.status || hasCarrierChanged || this.#latest.at === -Infinity;
 
-    this.#seen = { observation: { ...seen, status }, at };
+    this.#latest = { observation: { ...seen, status }, at };
     if (status === 'met') {
       this.#metSince ??= ports.clock.now();
       this.#firstMetAt ??= this.#metSince;
       this.observation = seen;
     } else {
       this.#metSince = undefined;
-      this.#lostBy = [seen.reason, ...this.#notes].join('; ');
-      this.observation = { ...seen, status, reason: this.#lostBy };
+      this.#unmetReason = [seen.reason, ...this.#notes].join('; ');
+      this.observation = { ...seen, status, reason: this.#unmetReason };
     }
     this.reportObservation();
 
     // Wake the waiting loop only if the status has changed. Many prerequisites give a new reason text at every check.
-    if (!isNews) return;
-    this.#onNews(this);
+    if (!hasChanged) return;
+    this.#onChange(this);
     wakeup.poke();
   }
 
@@ -211,7 +215,7 @@ export class Watch {
     const now = this.#context.ports.clock.now();
     if (this.isMuted || (status === last.status && reason === last.reason && hint === last.hint)) return;
     const isDetail = status === 'met' && last.status === 'met' && missingCarrier === last.missingCarrier;
-    if (isDetail && now - at < detailsEvery) return;
+    if (isDetail && now - at < detailIntervalMs) return;
     this.#reported = { observation: this.observation, at: now };
     this.#context.emit({ type: 'prerequisite-observed', name: this.name, status, reason, ...withHint(hint) });
   }
@@ -225,8 +229,8 @@ export class Watch {
 
     // A prerequisite with `stable` may fail briefly and be met again before muster reports the loss. In that case,
     // report the reason for the brief failure.
-    const lostBy = status === 'met' ? `for a moment: ${this.#lostBy}` : reason;
-    if (before === 'holds') emit({ type: 'prerequisite-lost', name, reason: lostBy });
+    const lossReason = status === 'met' ? `for a moment: ${this.#unmetReason}` : reason;
+    if (before === 'holds') emit({ type: 'prerequisite-lost', name, reason: lossReason });
     if (waitStatus.is === 'holds') emit({ type: 'prerequisite-met', name });
     if (waitStatus.is === 'broken') emit({ type: 'prerequisite-broken', name, reason });
     if (waitStatus.is === 'late') emit({ type: 'prerequisite-late', name, limit: waitStatus.limit });
@@ -239,7 +243,7 @@ export class Watch {
   needsRefresh(since: Milliseconds): boolean {
     if (this.isSkipped || this.observation.status !== 'met') return false;
     if (this.#condition.catchUp && this.#caughtUpAt < since) return true;
-    return this.#isOld() && this.#seen.at < since;
+    return this.#isStale() && this.#latest.at < since;
   }
 
   async refresh(): Promise<void> {
@@ -247,34 +251,34 @@ export class Watch {
     const { catchUp } = this.#condition;
     this.#caughtUpAt = ports.clock.now();
     if (catchUp) await untilAborted(catchUp(), stop.signal);
-    if (this.#isOld()) this.#observe(await this.#condition.look(stop.signal));
+    if (this.#isStale()) this.#observe(await this.#condition.look(stop.signal));
   }
 
-  #isOld(): boolean {
+  #isStale(): boolean {
     const { freshFor } = this.#condition;
     // If a prerequisite with `stable` has passed only one check, check it again, because one result cannot show that it
     // stayed met.
-    const isSingle = this.prerequisite.stable > 0 && this.#seen.at <= (this.#metSince ?? 0);
-    return freshFor !== undefined && (this.#context.ports.clock.now() - this.#seen.at > freshFor || isSingle);
+    const isSingle = this.prerequisite.stable > 0 && this.#latest.at <= (this.#metSince ?? 0);
+    return freshFor !== undefined && (this.#context.ports.clock.now() - this.#latest.at > freshFor || isSingle);
   }
 
-  async lookOnce(turn: Promise<void>, skipReason: string): Promise<void> {
+  async lookOnce(nextTick: Promise<void>, skipReason: string): Promise<void> {
     const { emit, stop } = this.#context;
     if (this.watchedAt === undefined) emit({ type: 'prerequisite-watched', name: this.name });
     // Check the prerequisite now if it has no result yet, which includes a first check that was aborted.
-    if (this.#seen.at === -Infinity) {
-      await turn;
+    if (this.#latest.at === -Infinity) {
+      await nextTick;
       this.#observe(await this.#condition.look(stop.signal));
     }
     if (this.observation.status === 'met') this.reportStatus({ is: 'holds' });
     else emit({ type: 'prerequisite-skipped', name: this.name, reason: skipReason });
   }
 
-  leaveOut(left: { readonly reason: string; readonly by?: string }): void {
-    this.#context.progress.leftOut.set(this.name, left);
+  leaveOut(skip: { readonly reason: string; readonly by?: string }): void {
+    this.#context.progress.leftOut.set(this.name, skip);
     Watch.end([this]);
-    this.#onNews(this);
-    this.#context.emit({ type: 'prerequisite-skipped', name: this.name, ...left });
+    this.#onChange(this);
+    this.#context.emit({ type: 'prerequisite-skipped', name: this.name, ...skip });
   }
 
   /**

@@ -24,7 +24,7 @@ import { notYet, Watch } from './watch.ts';
  * The cached state of a wait in which no required prerequisite is broken or late. It lets muster update only the
  * prerequisites that change.
  */
-interface OpenWait {
+interface WaitCache {
   readonly awaited: ReadonlySet<string>;
   readonly deadlineAt: Milliseconds;
   readonly statuses: Map<string, WaitStatus>;
@@ -39,18 +39,20 @@ export class Watchlist {
   readonly #context: RunContext;
   #watches: ReadonlyMap<string, Watch>;
   #isWaiting = false;
-  #wait: OpenWait | undefined;
+  #cache: WaitCache | undefined;
   /** The prerequisites whose status may have changed since muster last decided whether the wait is over. */
-  readonly #moving = new Set<Watch>();
+  readonly #dirty = new Set<Watch>();
 
   constructor(context: RunContext) {
     this.#context = context;
-    this.#watches = new Map(context.config.prerequisites.map(each => [each.name, this.#watchOf(each)]));
+    this.#watches = new Map(
+      context.config.prerequisites.map(prerequisite => [prerequisite.name, this.#createWatch(prerequisite)]),
+    );
   }
 
   /** `corosync -t` is the slowest check of a plain boot, so it runs while muster still reads systemd's jobs. */
   startImplicitChecks(): void {
-    for (const watch of this.#where(({ prerequisite, isOver }) => prerequisite.implicit && !isOver))
+    for (const watch of this.#filter(({ prerequisite, isOver }) => prerequisite.implicit && !isOver))
       watch.startChecks();
   }
 
@@ -59,23 +61,23 @@ export class Watchlist {
    * prerequisites whose `after` entries are done.
    */
   decide(deadlineAt: Milliseconds, awaited: ReadonlySet<string>, { mustStart = false } = {}): WaitDecision {
-    const wait = this.#wait;
-    const isSameWait = wait?.awaited === awaited && wait.deadlineAt === deadlineAt;
+    const cache = this.#cache;
+    const isSameWait = cache?.awaited === awaited && cache.deadlineAt === deadlineAt;
     const continues = isSameWait && !mustStart && this.#context.ports.clock.now() < deadlineAt;
-    const followed = continues ? this.#decideMoving(wait) : undefined;
-    return followed ?? this.#decideAll(deadlineAt, awaited, mustStart);
+    const incremental = continues ? this.#decideIncrementally(cache) : undefined;
+    return incremental ?? this.#decideAll(deadlineAt, awaited, mustStart);
   }
 
   #decideAll(deadlineAt: Milliseconds, awaited: ReadonlySet<string>, mustStart: boolean): WaitDecision {
     const { ports, config } = this.#context;
     const snapshots = () => Array.from(this.#watches, ([name, watch]) => watch.snapshot(awaited.has(name), mustStart));
     const decideNow = () => decideWait(snapshots(), ports.clock.now(), deadlineAt, config.onUnmet);
-    for (const watch of this.#where(({ name, isMuted }) => isMuted && awaited.has(name))) {
+    for (const watch of this.#filter(({ name, isMuted }) => isMuted && awaited.has(name))) {
       watch.isMuted = false;
       watch.reportObservation();
     }
 
-    this.#moving.clear();
+    this.#dirty.clear();
     let decision = decideNow();
     const all = [...this.#watches.values()];
     const begun = this.#beginDue(all, decision.statuses);
@@ -85,13 +87,13 @@ export class Watchlist {
       // A prerequisite's timeout may have passed since the first `decideNow` call. Mark those whose status has changed,
       // so that the next decision begins to check the prerequisites that come `after` them.
       for (const watch of all)
-        if (before.get(watch.name)?.is !== decision.statuses.get(watch.name)?.is) this.#moving.add(watch);
+        if (before.get(watch.name)?.is !== decision.statuses.get(watch.name)?.is) this.#dirty.add(watch);
     }
 
     const { verdict, statuses } = decision;
     this.#isWaiting = verdict.is === 'waiting';
-    const canCache = this.#isWaiting && !isAnyLost(all, statuses);
-    this.#wait = canCache ? openWait(all, awaited, deadlineAt, statuses) : undefined;
+    const canCache = this.#isWaiting && !hasRequiredFailed(all, statuses);
+    this.#cache = canCache ? createWaitCache(all, awaited, deadlineAt, statuses) : undefined;
     this.#report(all, statuses);
     return decision;
   }
@@ -100,9 +102,16 @@ export class Watchlist {
    * Evaluates only the prerequisites that may have changed, because a long chain of `after` would otherwise evaluate
    * all of them once per link. Returns undefined if the wait may be over.
    */
-  #decideMoving({ awaited, deadlineAt, statuses, open, followers, places }: OpenWait): WaitDecision | undefined {
+  #decideIncrementally({
+    awaited,
+    deadlineAt,
+    statuses,
+    open,
+    followers,
+    places,
+  }: WaitCache): WaitDecision | undefined {
     const inOrder = (watches: readonly Watch[]) =>
-      [...new Set(watches)].sort((one, other) => (places.get(one) ?? 0) - (places.get(other) ?? 0));
+      [...new Set(watches)].sort((first, second) => (places.get(first) ?? 0) - (places.get(second) ?? 0));
     const update = (watch: Watch) => {
       const isAwaited = awaited.has(watch.name);
       const status = waitStatusOf(watch.snapshot(isAwaited, false), this.#context.ports.clock.now(), deadlineAt);
@@ -111,16 +120,16 @@ export class Watchlist {
       else open.delete(watch.name);
     };
 
-    const moving = [...this.#moving].filter(watch => places.has(watch));
-    this.#moving.clear();
-    moving.forEach(update);
+    const dirty = [...this.#dirty].filter(watch => places.has(watch));
+    this.#dirty.clear();
+    dirty.forEach(update);
 
-    const next = moving.flatMap(({ name }) => followers.get(name) ?? []).map(({ watch }) => watch);
+    const next = dirty.flatMap(({ name }) => followers.get(name) ?? []).map(({ watch }) => watch);
     const begun = this.#beginDue(inOrder(next), statuses);
     begun.forEach(update);
 
-    const changed = inOrder([...moving, ...begun]);
-    if (open.size === 0 || isAnyLost(changed, statuses)) return undefined;
+    const changed = inOrder([...dirty, ...begun]);
+    if (open.size === 0 || hasRequiredFailed(changed, statuses)) return undefined;
 
     this.#report(changed, statuses);
     const limits = changed
@@ -131,16 +140,16 @@ export class Watchlist {
 
   /** Begins to check the prerequisites whose `after` entries are all done, and returns them. */
   #beginDue(candidates: readonly Watch[], statuses: WaitStatuses): Watch[] {
-    const isPast = (name: string) => isSettled(this.#watches.get(name)?.prerequisite, statuses.get(name));
+    const isDone = (name: string) => isSettled(this.#watches.get(name)?.prerequisite, statuses.get(name));
     const canBeChecked = ({ after, spec }: Prerequisite): boolean =>
-      after.every(isPast) && (!needsCluster(spec) || hasClusterStarted(this.#context));
+      after.every(isDone) && (!needsCluster(spec) || hasClusterStarted(this.#context));
     const due = candidates.filter(
       watch => watch.watchedAt === undefined && !watch.isOver && canBeChecked(watch.prerequisite),
     );
     for (const watch of due) {
-      const unproved = watch.prerequisite.after.find(name => this.#watches.get(name)?.needsStart);
-      watch.begin(unproved, () => this.#isWaiting);
-      this.#moving.add(watch);
+      const skippedDependency = watch.prerequisite.after.find(name => this.#watches.get(name)?.needsStart);
+      watch.begin(skippedDependency, () => this.#isWaiting);
+      this.#dirty.add(watch);
     }
     return due;
   }
@@ -151,12 +160,12 @@ export class Watchlist {
       if (!watch.isMuted && !watch.isOver) watch.reportStatus(status);
       // A `waiting` or `settling` prerequisite changes its status when its time is up, even without a new check result.
       // So evaluate it again at the next decision.
-      if (status && 'until' in status) this.#moving.add(watch);
+      if (status && 'until' in status) this.#dirty.add(watch);
     }
   }
 
-  #watchOf(prerequisite: Prerequisite): Watch {
-    return new Watch(this.#context, prerequisite, watch => this.#moving.add(watch));
+  #createWatch(prerequisite: Prerequisite): Watch {
+    return new Watch(this.#context, prerequisite, watch => this.#dirty.add(watch));
   }
 
   /**
@@ -164,7 +173,7 @@ export class Watchlist {
    * it checked any, and the caller must then decide again.
    */
   async refresh(since: Milliseconds, awaited: ReadonlySet<string>): Promise<boolean> {
-    const again = this.#where(watch => awaited.has(watch.name) && watch.needsRefresh(since));
+    const again = this.#filter(watch => awaited.has(watch.name) && watch.needsRefresh(since));
     await Promise.all(again.map(watch => watch.refresh()));
     return again.length > 0;
   }
@@ -174,25 +183,25 @@ export class Watchlist {
    * the `awaited` ones, which later services need and muster continues to watch.
    */
   async lookOnce(awaited: ReadonlySet<string>, skipReason: string): Promise<string[]> {
-    const others = this.#where(watch => !awaited.has(watch.name) && !watch.isSkipped);
+    const others = this.#filter(watch => !awaited.has(watch.name) && !watch.isSkipped);
     Watch.end(others);
     // Delay these checks by one turn of the event loop, so that the services are started and verified first.
-    const turn = this.#context.ports.clock.sleep(0, this.#context.stop.signal);
-    await Promise.all([turn, ...others.map(watch => watch.lookOnce(turn, skipReason))]);
+    const nextTick = this.#context.ports.clock.sleep(0, this.#context.stop.signal);
+    await Promise.all([nextTick, ...others.map(watch => watch.lookOnce(nextTick, skipReason))]);
     return others.filter(({ observation }) => observation.status !== 'met').map(({ name }) => name);
   }
 
   /** Stops reporting changes of these prerequisites until muster waits for them again. Their checks continue. */
   hush(names: ReadonlySet<string>): void {
     for (const [name, watch] of this.#watches) watch.isMuted ||= names.has(name);
-    this.#wait = undefined;
+    this.#cache = undefined;
   }
 
   /**
    * Stops checking all prerequisites except `names`. Reports as skipped those that were last shown as still waiting.
    */
   keepOnly(names: ReadonlySet<string>): void {
-    const others = this.#where(watch => !names.has(watch.name) && !watch.isOver);
+    const others = this.#filter(watch => !names.has(watch.name) && !watch.isOver);
     Watch.end(others);
     const reason = 'not waited for, because the service that requires it is already running';
     for (const { name, isMuted, reportedStatus } of others) {
@@ -213,16 +222,16 @@ export class Watchlist {
    */
   replace(prerequisites: readonly Prerequisite[]): void {
     const watches = new Map<string, Watch>();
-    for (const each of prerequisites) {
-      const old = this.#watches.get(each.name);
-      const watch = old && sameContent(old.prerequisite, each) ? old : this.#watchOf(each);
-      const left = this.#context.progress.leftOut.get(each.name);
-      if (left && watch !== old) watch.leaveOut(left);
-      watches.set(each.name, watch);
+    for (const prerequisite of prerequisites) {
+      const old = this.#watches.get(prerequisite.name);
+      const watch = old && sameContent(old.prerequisite, prerequisite) ? old : this.#createWatch(prerequisite);
+      const skip = this.#context.progress.leftOut.get(prerequisite.name);
+      if (skip && watch !== old) watch.leaveOut(skip);
+      watches.set(prerequisite.name, watch);
     }
-    Watch.end(this.#where(watch => watch !== watches.get(watch.name)));
+    Watch.end(this.#filter(watch => watch !== watches.get(watch.name)));
     this.#watches = watches;
-    this.#wait = undefined;
+    this.#cache = undefined;
   }
 
   /** Stops checking all prerequisites, without reporting anything. */
@@ -234,7 +243,7 @@ export class Watchlist {
     return this.#watches.get(name)?.observation ?? notYet;
   }
 
-  #where(test: (watch: Watch) => boolean): Watch[] {
+  #filter(test: (watch: Watch) => boolean): Watch[] {
     return [...this.#watches.values()].filter(test);
   }
 }
@@ -247,16 +256,16 @@ function hasClusterStarted(context: RunContext): boolean {
   return stackOf(context) === 'running' || context.progress.handled.has(managerOf(context.config));
 }
 
-function isAnyLost(watches: readonly Watch[], statuses: WaitStatuses): boolean {
+function hasRequiredFailed(watches: readonly Watch[], statuses: WaitStatuses): boolean {
   return watches.some(({ name, prerequisite }) => prerequisite.required && isGivenUp(statuses.get(name)?.is));
 }
 
-function openWait(
+function createWaitCache(
   all: readonly Watch[],
   awaited: ReadonlySet<string>,
   deadlineAt: Milliseconds,
   statuses: WaitStatuses,
-): OpenWait {
+): WaitCache {
   const links = all.flatMap(watch => watch.prerequisite.after.map(earlier => ({ earlier, watch })));
   return {
     awaited,
@@ -272,4 +281,5 @@ function openWait(
  * True if two parsed parts of muster.yaml are equal. Comparing their JSON is enough, because the parser always gives
  * plain data with keys in the same order.
  */
-export const sameContent = (one: unknown, other: unknown): boolean => JSON.stringify(one) === JSON.stringify(other);
+export const sameContent = (first: unknown, second: unknown): boolean =>
+  JSON.stringify(first) === JSON.stringify(second);

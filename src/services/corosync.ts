@@ -10,10 +10,10 @@ const timeout: Milliseconds = 5000;
 
 /** corosync is ready when this node is in the membership. Quorum is reported, and needed only with `requireQuorum`. */
 export function corosyncReadiness(ports: Tools, { requireQuorum }: ReadinessOptions): Readiness {
-  const look: Readiness['look'] = async signal => {
+  const check: Readiness['look'] = async signal => {
     const answer = await quorumLook(ports, signal);
-    const waits = answer.exitCode === notQuorate && (await waitsForAll(ports, signal));
-    const membership = judgeQuorum(answer, requireQuorum, waits);
+    const isWaitingForAll = answer.exitCode === notQuorate && (await waitsForAll(ports, signal));
+    const membership = judgeQuorum(answer, requireQuorum, isWaitingForAll);
 
     const { cluster, reasonCode } = membership;
     const isAlone = cluster !== undefined && reasonCode !== 'not-member' && numberIn(answer.stdout, 'Nodes') === 1;
@@ -23,7 +23,7 @@ export function corosyncReadiness(ports: Tools, { requireQuorum }: ReadinessOpti
     return { status: 'broken', reason, cluster };
   };
 
-  return { every: 250, look };
+  return { every: 250, look: check };
 }
 
 /** Returns the value of a line such as `Nodes: 3`. */
@@ -80,10 +80,10 @@ export async function quorumLook({ commands }: Tools, signal: AbortSignal, limit
 
 /**
  * Decides from the output of `corosync-quorumtool -s` whether corosync is ready, which needs a member marked `(local)`.
- * Exit status 0 means quorate, 2 not quorate, and any other that corosync did not answer. `waits` is true if
+ * Exit status 0 means quorate, 2 not quorate, and any other that corosync did not answer. `isWaitingForAll` is true if
  * wait_for_all still withholds quorum.
  */
-export function judgeQuorum(result: CommandResult, requireQuorum: boolean, waits: boolean): ReadinessLook {
+export function judgeQuorum(result: CommandResult, requireQuorum: boolean, isWaitingForAll: boolean): ReadinessLook {
   const { spawnError, timedOut, exitCode, stdout, stderr } = result;
   if (spawnError !== undefined) return cannotRun('corosync-quorumtool', spawnError, installHints.corosync);
   if (timedOut) return notReady('corosync-quorumtool did not answer within 5s, so corosync hangs or is stopped');
@@ -96,7 +96,7 @@ export function judgeQuorum(result: CommandResult, requireQuorum: boolean, waits
   }
   if (exitCode !== 0 && exitCode !== notQuorate) return noAnswer('corosync', firstLine(stderr) || firstLine(stdout));
 
-  const cluster = { quorate: exitCode === 0, waitForAll: waits };
+  const cluster = { quorate: exitCode === 0, waitForAll: isWaitingForAll };
   if (!/\(local\)\s*$/m.test(stdout))
     return notReady('this node is not in the membership', { reasonCode: 'not-member', cluster });
   return asMember(numberIn(stdout, 'Nodes'), cluster, requireQuorum);

@@ -7,7 +7,7 @@ import { pcsdReadiness } from './pcsd.ts';
 import { qdeviceReadiness } from './qdevice.ts';
 import type { Readiness, ReadinessOptions } from './readiness.ts';
 
-const known: Readonly<Record<string, (ports: Ports, options: ReadinessOptions) => Readiness>> = {
+const checkFactories: Readonly<Record<string, (ports: Ports, options: ReadinessOptions) => Readiness>> = {
   'corosync.service': corosyncReadiness,
   'corosync-qdevice.service': qdeviceReadiness,
   'pacemaker.service': pacemakerReadiness,
@@ -17,7 +17,7 @@ const known: Readonly<Record<string, (ports: Ports, options: ReadinessOptions) =
 
 /** Returns the readiness check of a known daemon. Any other unit has none, and is ready when it is active. */
 export function readinessOf(unit: string, ports: Ports, options: ReadinessOptions): Readiness | undefined {
-  return known[unit]?.(ports, options);
+  return checkFactories[unit]?.(ports, options);
 }
 
 export { pcsdSocket } from './pcsd.ts';

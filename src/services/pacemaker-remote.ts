@@ -21,7 +21,7 @@ const defaultPort = 3121;
  * The default paths of the authkey. Pacemaker 2 falls back to the first that exists, even if PCMK_authkey_location
  * names another file.
  */
-const usualKeys = ['/etc/pacemaker/authkey', '/etc/corosync/authkey'];
+const defaultKeyPaths = ['/etc/pacemaker/authkey', '/etc/corosync/authkey'];
 /** The kernel numbers the states of a TCP socket like this (include/net/tcp_states.h). */
 const states = { established: '01', listening: '0A' };
 
@@ -31,7 +31,7 @@ const states = { established: '01', listening: '0A' };
  * because a test connection would log a TLS error each time.
  */
 export function pacemakerRemoteReadiness({ files, systemd }: RemotePorts): Readiness {
-  const look: Readiness['look'] = async () => {
+  const check: Readiness['look'] = async () => {
     const { settings, port, sockets } = await readSockets(files);
     if (sockets === undefined)
       return { status: 'unknown', reason: 'muster cannot read the sockets of this node (/proc/net/tcp)' };
@@ -39,7 +39,10 @@ export function pacemakerRemoteReadiness({ files, systemd }: RemotePorts): Readi
     const listeners = sockets.filter(({ state }) => state === states.listening);
     if (listeners.length === 0) return notReady(`pacemaker_remote does not listen on port ${port} yet`);
 
-    const [own, key] = await Promise.all([ownSockets({ files, systemd }).catch(logError), missingKey(settings, files)]);
+    const [own, key] = await Promise.all([
+      readDaemonSocketInodes({ files, systemd }).catch(logError),
+      findMissingKey(settings, files),
+    ]);
     if (own !== undefined && !listeners.some(({ inode }) => own.has(inode)))
       return notReady(`another program listens on port ${port}, so pacemaker_remote cannot`);
     if (key !== undefined) {
@@ -51,7 +54,7 @@ export function pacemakerRemoteReadiness({ files, systemd }: RemotePorts): Readi
     return { status: 'met', reason: `listens on port ${port}; the cluster ${connected}` };
   };
 
-  return { every: 250, look };
+  return { every: 250, look: check };
 }
 
 /** True if a cluster node is connected. Returns undefined if the sockets cannot be read. */
@@ -82,14 +85,14 @@ async function readSockets(files: Files): Promise<Sockets> {
   const port = Number.parseInt(settings.get('PCMK_remote_port') ?? '', 10) || defaultPort;
   // Any user can fill these tables with sockets, so a limit could cut off those of pacemaker_remote.
   const tables = await readable(['/proc/net/tcp', '/proc/net/tcp6'], files, Infinity);
-  return { settings, port, sockets: tables.length > 0 ? socketsOn(port, tables.join('\n')) : undefined };
+  return { settings, port, sockets: tables.length > 0 ? parseSocketsOnPort(port, tables.join('\n')) : undefined };
 }
 
 /**
  * Returns the sockets with this local port from the text of /proc/net/tcp. A row there is `0: 00000000:0C31
  * 00000000:0000 0A … INODE`, with port and state in hex.
  */
-function socketsOn(port: number, table: string): Socket[] {
+function parseSocketsOnPort(port: number, table: string): Socket[] {
   const local = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
   const rows = table
     .split('\n')
@@ -104,10 +107,10 @@ function socketsOn(port: number, table: string): Socket[] {
  * Returns the expected path of pacemaker_remote's authkey if that file is missing. Returns undefined if it exists, or
  * if TLS certificates replace it.
  */
-async function missingKey(settings: ReadonlyMap<string, string>, files: Files): Promise<string | undefined> {
+async function findMissingKey(settings: ReadonlyMap<string, string>, files: Files): Promise<string | undefined> {
   if (certificates.every(name => settings.has(name))) return undefined;
   const named = settings.get('PCMK_authkey_location');
-  const places = [...(named === undefined ? [] : [named]), ...usualKeys];
+  const places = [...(named === undefined ? [] : [named]), ...defaultKeyPaths];
   // If muster may not look at the authkey, it assumes that the file exists, because only root can open its directory.
   const types = await Promise.all(places.map(path => files.type(path).catch(logErrorAndUse('file'))));
   return types.every(type => type === undefined) ? places[0] : undefined;
@@ -117,7 +120,7 @@ async function missingKey(settings: ReadonlyMap<string, string>, files: Files): 
  * Returns the inodes of the sockets of pacemaker_remote, which only root can read. A daemon that has just exited has
  * none.
  */
-async function ownSockets({ files, systemd }: RemotePorts): Promise<ReadonlySet<string> | undefined> {
+async function readDaemonSocketInodes({ files, systemd }: RemotePorts): Promise<ReadonlySet<string> | undefined> {
   // If /proc is mounted with hidepid, other users cannot see root's processes, not even PID 1. muster then cannot tell
   // which sockets pacemaker_remote owns.
   if ((await files.type('/proc/1')) === undefined) return undefined;

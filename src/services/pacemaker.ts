@@ -9,12 +9,12 @@ import { notReady, type ClusterFacts, type Readiness, type ReadinessLook } from 
  * A working pacemaker-controld answers `crm_node` within this time, so the first check waits no longer for the node's
  * name.
  */
-const quickAnswer: Milliseconds = 500;
-const shortestPause: Milliseconds = 500;
-const pausePerNode: Milliseconds = 16;
-const longestPause: Milliseconds = 5000;
+const nodeNameTimeoutMs: Milliseconds = 500;
+const minIntervalMs: Milliseconds = 500;
+const intervalPerNodeMs: Milliseconds = 16;
+const maxIntervalMs: Milliseconds = 5000;
 /** muster reuses the last answer of crm_mon while pacemaker's log is unchanged, but for no longer than this. */
-const longestSilence: Milliseconds = 2000;
+const maxCacheAgeMs: Milliseconds = 2000;
 
 /**
  * pacemaker is ready when this node is `online`, not `pending` and not `unclean`, and there is a DC, according to
@@ -26,7 +26,7 @@ export function pacemakerReadiness(ports: Pick<Ports, 'clock' | 'commands' | 'fi
   let nodes = 0;
   let isFirst = true;
   let last: { readonly at: Milliseconds; readonly result: ReadinessLook } | undefined;
-  const isSilent = silenceOf(ports);
+  const isLogUnchanged = createLogChangeTracker(ports);
 
   return {
     /**
@@ -35,17 +35,20 @@ export function pacemakerReadiness(ports: Pick<Ports, 'clock' | 'commands' | 'fi
      * use a run's duration instead, because crm_mon blocks while pacemaker starts.
      */
     get every() {
-      return Math.max(shortestPause, Math.min(nodes * pausePerNode, longestPause));
+      return Math.max(minIntervalMs, Math.min(nodes * intervalPerNodeMs, maxIntervalMs));
     },
     async look(signal) {
       const at = ports.clock.now();
-      if ((await isSilent()) && last && at - last.at < longestSilence) return last.result;
+      if ((await isLogUnchanged()) && last && at - last.at < maxCacheAgeMs) return last.result;
       last = undefined;
 
       // The first check runs crm_mon and crm_node in parallel, to finish quickly if pacemaker already works. If
       // crm_node does not answer, muster asks it again once crm_mon lists nodes.
-      const asking = askCrmMon(ports, signal);
-      const [view, name] = await Promise.all([asking, isFirst ? askNodeName(ports, signal, quickAnswer) : undefined]);
+      const querying = askCrmMon(ports, signal);
+      const [view, name] = await Promise.all([
+        querying,
+        isFirst ? askNodeName(ports, signal, nodeNameTimeoutMs) : undefined,
+      ]);
       isFirst = false;
       nodeName ??= name;
       if ('reason' in view) return view;
@@ -67,16 +70,16 @@ export function pacemakerReadiness(ports: Pick<Ports, 'clock' | 'commands' | 'fi
  * because pacemaker logs each change of the cluster state at once, whereas a daemonised crm_mon lags by 1.75 s. The
  * function stays false until the log has grown once, because pacemaker may log elsewhere or not at all.
  */
-function silenceOf({ files }: Pick<Ports, 'files'>): () => Promise<boolean> {
+function createLogChangeTracker({ files }: Pick<Ports, 'files'>): () => Promise<boolean> {
   let last: Milliseconds | undefined;
   let grows = false;
 
   return async () => {
     const entry = await files.entry('/var/log/pacemaker/pacemaker.log').catch(logError);
-    const isSilent = entry?.modifiedAt === last;
-    grows ||= last !== undefined && !isSilent;
+    const isLogUnchanged = entry?.modifiedAt === last;
+    grows ||= last !== undefined && !isLogUnchanged;
     last = entry?.modifiedAt;
-    return grows && isSilent;
+    return grows && isLogUnchanged;
   };
 }
 
@@ -95,7 +98,7 @@ export function judgeNode(view: NodesView, name?: string): ReadinessLook {
     });
   if (name === undefined) return notReady('pacemaker-controld does not answer, so this node has not joined');
 
-  const node = nodes.find(each => each.name === name);
+  const node = nodes.find(candidate => candidate.name === name);
   if (node === undefined) return notReady(`pacemaker does not list this node (${name})`, { reasonCode: 'not-listed' });
 
   // muster tests `pending` before it reads `standby`, because pacemaker also reports a joining node as standby.
@@ -123,9 +126,9 @@ export function judgeNode(view: NodesView, name?: string): ReadinessLook {
 
 /** Lists the state of a node that is online, as in `online, standby, health red`. */
 function describeOnline({ standby, health }: NodeState, isInMaintenance: boolean): string {
-  const words = ['online'];
-  if (standby) words.push('standby');
-  if (isInMaintenance) words.push('maintenance');
-  if (health !== undefined && health !== 'green') words.push(`health ${health}`);
-  return words.join(', ');
+  const states = ['online'];
+  if (standby) states.push('standby');
+  if (isInMaintenance) states.push('maintenance');
+  if (health !== undefined && health !== 'green') states.push(`health ${health}`);
+  return states.join(', ');
 }

@@ -14,7 +14,7 @@ const timeout = 5000;
  * known-hosts file.
  */
 export function pcsdReadiness({ files, network }: Pick<Ports, 'files' | 'network'>): Readiness {
-  const look: Readiness['look'] = async signal => {
+  const check: Readiness['look'] = async signal => {
     const hasSocket = (await files.type(pcsdSocket).catch(logError)) === 'socket';
     const target = hasSocket ? { socket: pcsdSocket } : await readEndpoint(files);
     const where = 'socket' in target ? pcsdSocket : `port ${target.tlsPort}`;
@@ -24,7 +24,7 @@ export function pcsdReadiness({ files, network }: Pick<Ports, 'files' | 'network
     return { status: 'met', reason: `answers on ${where}` };
   };
 
-  return { every: 250, look };
+  return { every: 250, look: check };
 }
 
 /**
@@ -35,11 +35,11 @@ async function readEndpoint(files: Files): Promise<{ readonly tlsPort: number; r
   const { values } = await daemonSettings('pcsd', files).catch(logErrorAndUse(noSettings));
   const [address = ''] = /^[\da-f.:]+(?=[,\s]|$)/i.exec(values.get('PCSD_BIND_ADDR')?.trim() ?? '') ?? [];
   const [port] = /^\d+/.exec(values.get('PCSD_PORT') ?? '') ?? [];
-  return { tlsPort: Number(port ?? defaultPort), host: loopbackOf[address] ?? address };
+  return { tlsPort: Number(port ?? defaultPort), host: loopbackByWildcard[address] ?? address };
 }
 
 /**
  * Maps a wildcard address on which pcsd listens to the loopback address that muster connects to. `::` needs `::1`,
  * because pcsd then listens on IPv6 only.
  */
-const loopbackOf: Readonly<Record<string, string>> = { '': '127.0.0.1', '0.0.0.0': '127.0.0.1', '::': '::1' };
+const loopbackByWildcard: Readonly<Record<string, string>> = { '': '127.0.0.1', '0.0.0.0': '127.0.0.1', '::': '::1' };

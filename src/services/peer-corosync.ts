@@ -35,28 +35,28 @@ export async function askPeers(conf: string, ports: Ports, signal: AbortSignal):
   // If no node has this host name, corosync finds its own by a local address. So muster tries those of all nodes.
   const own = await nodeByHostname(nodes, ports);
   const ownEnds = (own ? [own] : nodes).flatMap(node => ringEndsOf(node, conf));
-  const sources = (await Promise.all(ownEnds.map(end => sourcesOf(end, ports, signal)))).flat();
+  const sources = (await Promise.all(ownEnds.map(end => resolveSources(end, ports, signal)))).flat();
   const peers = nodes.filter(node => node !== own);
-  return Promise.all(peers.map(peer => askPeer(ringEndsOf(peer, conf), sources, ports, signal)));
+  return Promise.all(peers.map(peer => probePeer(ringEndsOf(peer, conf), sources, ports, signal)));
 }
 
-async function sourcesOf({ ring, host }: RingEnd, ports: Ports, signal: AbortSignal): Promise<Source[]> {
+async function resolveSources({ ring, host }: RingEnd, ports: Ports, signal: AbortSignal): Promise<Source[]> {
   const addresses = await addressesOf(host, timeout, ports, signal);
   return addresses.map(address => ({ ring, address }));
 }
 
-async function askPeer(
+async function probePeer(
   ends: readonly RingEnd[],
   sources: readonly Source[],
   ports: Ports,
   signal: AbortSignal,
 ): Promise<PeerCorosync> {
-  const rings = await Promise.all(ends.map(end => askRing(end, sources, ports, signal)));
+  const rings = await Promise.all(ends.map(end => probeRing(end, sources, ports, signal)));
   if (rings.includes('may-run')) return 'may-run';
   return rings.includes('not-running') ? 'not-running' : 'unknown';
 }
 
-async function askRing(
+async function probeRing(
   { ring, host, port }: RingEnd,
   sources: readonly Source[],
   ports: Ports,
@@ -64,11 +64,11 @@ async function askRing(
 ): Promise<PeerCorosync> {
   const own = sources.filter(source => source.ring === ring);
   const addresses = await addressesOf(host, timeout, ports, signal);
-  const answers = await Promise.all(addresses.map(address => knockFrom(own, { address, port }, ports, signal)));
+  const answers = await Promise.all(addresses.map(address => probeFrom(own, { address, port }, ports, signal)));
   const silent = addresses.filter((_, index) => answers[index] === 'silent');
 
-  const nobodyThere = silent.length > 0 ? await unansweredNeighbours(ports, signal) : [];
-  if (silent.some(address => !nobodyThere.includes(address))) return 'may-run';
+  const unreachable = silent.length > 0 ? await listUnreachableNeighbours(ports, signal) : [];
+  if (silent.some(address => !unreachable.includes(address))) return 'may-run';
   return silent.length > 0 || answers.includes('refused') ? 'not-running' : 'unknown';
 }
 
@@ -76,7 +76,7 @@ async function askRing(
  * Probes a port from the first of the ring addresses that can send. While the ring is not up, a probe from any other
  * address would vanish at the default gateway, and that silence would look like a running corosync.
  */
-async function knockFrom(
+async function probeFrom(
   sources: readonly Source[],
   target: { readonly address: string; readonly port: number },
   { network }: Ports,
@@ -91,7 +91,7 @@ async function knockFrom(
 }
 
 /** Returns the addresses on this node's own networks for which no host answers ARP or neighbour discovery. */
-async function unansweredNeighbours({ commands }: Ports, signal: AbortSignal): Promise<string[]> {
+async function listUnreachableNeighbours({ commands }: Ports, signal: AbortSignal): Promise<string[]> {
   const argv = ['ip', 'neighbour', 'show', 'nud', 'incomplete', 'nud', 'failed'];
   const { stdout } = await commands.run(argv, { timeout, signal });
   return stdout.split('\n').flatMap(line => canonicalAddress(line.split(' ')[0] ?? '') ?? []);
@@ -110,7 +110,7 @@ export async function isRingPortClosed(
 ): Promise<boolean> {
   const [{ host, port } = { host: '', port: 0 }] = ringEndsOf(node, conf);
   const addresses = await addressesOf(host, timeout, ports, signal);
-  const knock = (address: string) => ports.network.knock({ address, port, every: 40 }, 2.2 * timeout, signal);
-  const answers = await Promise.all(addresses.map(knock));
+  const probe = (address: string) => ports.network.knock({ address, port, every: 40 }, 2.2 * timeout, signal);
+  const answers = await Promise.all(addresses.map(probe));
   return answers.some(({ reasonCode }) => reasonCode === 'refused');
 }

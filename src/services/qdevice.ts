@@ -11,11 +11,11 @@ const timeout: Milliseconds = 5000;
 
 /** corosync-qdevice is ready when it is connected to its server and corosync counts the vote of the device. */
 export function qdeviceReadiness(ports: Tools): Readiness {
-  const look: Readiness['look'] = async signal => {
+  const check: Readiness['look'] = async signal => {
     const device = judgeDevice(await ports.commands.run(['corosync-qdevice-tool', '-s'], { timeout, signal }));
     return device.status === 'met' ? judgeVote(device, await quorumLook(ports, signal)) : device;
   };
-  return { every: 500, look };
+  return { every: 500, look: check };
 }
 
 /** Evaluates `corosync-qdevice-tool -s`. Without a server (`model: heuristics`), any answer is enough. */
@@ -26,7 +26,7 @@ export function judgeDevice(result: CommandResult): ReadinessLook {
   if (exitCode !== 0) return noAnswer('corosync-qdevice', firstLine(stderr));
 
   const connection = deviceConnection(result);
-  if (!connection) return { status: 'met', reason: `runs (model ${deviceValue('Model', stdout) ?? 'unknown'})` };
+  if (!connection) return { status: 'met', reason: `runs (model ${parseField('Model', stdout) ?? 'unknown'})` };
 
   const { server, state } = connection;
   if (!/^Connected\b/.test(state)) return notReady(`not connected to qnetd at ${server}: ${state}`);
@@ -38,11 +38,11 @@ export function judgeDevice(result: CommandResult): ReadinessLook {
  * the device has no server.
  */
 export function deviceConnection({ stdout }: CommandResult): Readonly<Record<'server' | 'state', string>> | undefined {
-  const server = deviceValue('QNetd host', stdout);
-  return server === undefined ? undefined : { server, state: deviceValue('State', stdout) ?? 'unknown' };
+  const server = parseField('QNetd host', stdout);
+  return server === undefined ? undefined : { server, state: parseField('State', stdout) ?? 'unknown' };
 }
 
-function deviceValue(key: string, output: string): string | undefined {
+function parseField(key: string, output: string): string | undefined {
   return new RegExp(`^${key}:\\s*(.*\\S)`, 'm').exec(output)?.[1];
 }
 

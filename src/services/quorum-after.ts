@@ -59,14 +59,14 @@ export function quorumAfterLeaving({ exitCode, stdout }: CommandResult): QuorumA
 }
 
 /**
- * True if the other nodes lose quorum when this one leaves. `decider` is the id of the node whose half wins a tie
+ * True if the other nodes lose quorum when this one leaves. `tieBreakerId` is the id of the node whose half wins a tie
  * (auto_tie_breaker). If it is undefined, a tie counts as lost quorum.
  */
-export function losesQuorum(after: QuorumAfter, decider: number | undefined): boolean {
+export function losesQuorum(after: QuorumAfter, tieBreakerId: number | undefined): boolean {
   const { staying, own, remainingVotes, expectedVotes, quorum, isQuorateNow, hasTieBreaker } = after;
   if (!isQuorateNow || staying.length === 0 || remainingVotes >= quorum) return false;
   const isTie = hasTieBreaker && remainingVotes === Math.floor(expectedVotes / 2);
-  return !(isTie && decider !== undefined && decider !== own);
+  return !(isTie && tieBreakerId !== undefined && tieBreakerId !== own);
 }
 
 /**
@@ -74,11 +74,11 @@ export function losesQuorum(after: QuorumAfter, decider: number | undefined): bo
  * `quorum.auto_tie_breaker_node`. That setting picks the lowest id, the highest id, or the first listed node among the
  * current members. This node still counts as a member, because corosync decides by the membership before it leaves.
  */
-export function tieBreakerOf({ staying, own }: QuorumAfter, asked: CommandResult): number | undefined {
+export function tieBreakerOf({ staying, own }: QuorumAfter, cmapResult: CommandResult): number | undefined {
   const members = [...staying, own];
-  const value = asked.exitCode === 0 ? /=\s*(.*\S)/.exec(asked.stdout)?.[1] : undefined;
+  const value = cmapResult.exitCode === 0 ? /=\s*(.*\S)/.exec(cmapResult.stdout)?.[1] : undefined;
   // muster recognises an unset key by the error text, because corosync-cmapctl before 3.1 always exits with 0.
-  const isDefault = asked.stderr.includes('CS_ERR_NOT_EXIST');
+  const isDefault = cmapResult.stderr.includes('CS_ERR_NOT_EXIST');
   if (isDefault || value === 'lowest') return Math.min(...members);
   if (value === 'highest') return Math.max(...members);
   const listed = value?.split(/\s+/).map(Number);

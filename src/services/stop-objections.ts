@@ -32,14 +32,14 @@ export interface Objection {
 }
 
 const timeout = 10_000;
-const namePatience = 5000;
+const nodeNameTimeoutMs = 5000;
 /**
  * The units of the lock managers dlm and lvmlockd. If one runs, as a unit or as a cluster resource, muster checks
  * before a stop who uses its locks.
  */
 const lockUnits = ['dlm.service', 'lvmlockd.service'];
 const lockAgents = ['ocf:pacemaker:controld', 'ocf:heartbeat:lvmlockd'];
-const askTieBreaker = ['corosync-cmapctl', '-g', 'quorum.auto_tie_breaker_node'];
+const tieBreakerCommand = ['corosync-cmapctl', '-g', 'quorum.auto_tie_breaker_node'];
 
 /**
  * Returns all reasons against stopping the cluster on this node; a check that gets no answer counts as one too. With
@@ -53,7 +53,7 @@ export async function objectionsToStop(ports: Ports, signal: AbortSignal, { vote
   const down = ['inactive', 'failed'];
   const [corosyncRuns, pacemakerRuns, remoteRuns] = states.map(unit => !down.includes(unit.activeState));
   const [quorum, resources] = await Promise.all([
-    votes && corosyncRuns ? lossOfQuorum(ports, signal) : undefined,
+    votes && corosyncRuns ? predictQuorumLoss(ports, signal) : undefined,
     pacemakerRuns || remoteRuns ? lookAtResources(ports, signal) : undefined,
   ]);
 
@@ -61,35 +61,43 @@ export async function objectionsToStop(ports: Ports, signal: AbortSignal, { vote
   const here = known?.here ?? [];
   const hasLocks = states.slice(daemons.length).some(isUp) || here.some(({ agent }) => lockAgents.includes(agent));
   const found = [
-    ...resourceObjections(resources),
-    quorumObjection(quorum, known?.view),
-    hasLocks ? await locks(here, ports.files) : undefined,
-  ].filter(each => each !== undefined);
-  return Promise.all(found.map(async each => ({ ...each, remedy: await forThisNode(each.remedy, ports.files) })));
+    ...findResourceObjections(resources),
+    findQuorumObjection(quorum, known?.view),
+    hasLocks ? await findLockObjection(here, ports.files) : undefined,
+  ].filter(objection => objection !== undefined);
+  return Promise.all(
+    found.map(async objection => ({ ...objection, remedy: await forThisNode(objection.remedy, ports.files) })),
+  );
 }
 
-function resourceObjections(resources: ResourcesHere | Unseen | undefined): (Objection | undefined)[] {
+function findResourceObjections(resources: ResourcesHere | UnknownState | undefined): (Objection | undefined)[] {
   if (resources === undefined) return [];
   if ('reason' in resources) return [unseen(resources)];
-  return [unmanaged(resources.here), fencing(resources.view)];
+  return [findUnmanagedObjection(resources.here), fencing(resources.view)];
 }
 
-function quorumObjection(loss: QuorumLoss | Unseen | undefined, view: CrmView | undefined): Objection | undefined {
+function findQuorumObjection(
+  loss: QuorumLoss | UnknownState | undefined,
+  view: CrmView | undefined,
+): Objection | undefined {
   if (loss === undefined) return undefined;
   if ('reason' in loss) return unseen(loss);
-  return withoutQuorum(loss.lack, view?.noQuorumPolicy);
+  return describeQuorumLoss(loss.lack, view?.noQuorumPolicy);
 }
 
 type QuorumLoss = { readonly lack: string };
 type ResourcesHere = { readonly view: CrmView; readonly name: string; readonly here: readonly ClusterResource[] };
-type Unseen = { readonly reason: string };
+type UnknownState = { readonly reason: string };
 
 /** Returns the resources that are active on this node, or why they are unknown. */
-export async function lookAtResources(ports: Tools, signal: AbortSignal): Promise<ResourcesHere | Unseen> {
-  const [view, reportedName] = await Promise.all([askCrmMon(ports, signal), askNodeName(ports, signal, namePatience)]);
+export async function lookAtResources(ports: Tools, signal: AbortSignal): Promise<ResourcesHere | UnknownState> {
+  const [view, reportedName] = await Promise.all([
+    askCrmMon(ports, signal),
+    askNodeName(ports, signal, nodeNameTimeoutMs),
+  ]);
   if ('reason' in view) return { reason: view.reason };
   if (view.nodes.length === 0) return noNodes;
-  const name = reportedName ?? (await nameByCorosync(ports, view, signal));
+  const name = reportedName ?? (await queryNameByCorosync(ports, view, signal));
   if (!name) return { reason: 'neither crm_node nor corosync-quorumtool reports the name of this node' };
   return { view, name, here: activeOn(name, view) };
 }
@@ -98,7 +106,7 @@ export async function lookAtResources(ports: Tools, signal: AbortSignal): Promis
  * Finds the name of this node by looking up its corosync node id in the output of crm_mon. muster needs that if
  * pacemaker-controld hangs, so that crm_node does not answer.
  */
-async function nameByCorosync(ports: Tools, { nodes }: CrmView, signal: AbortSignal): Promise<string | undefined> {
+async function queryNameByCorosync(ports: Tools, { nodes }: CrmView, signal: AbortSignal): Promise<string | undefined> {
   const id = /^Node ID:\s*(\d+)/m.exec((await quorumLook(ports, signal, timeout)).stdout)?.[1];
   return id === undefined ? undefined : nodes.find(node => node.id === id)?.name;
 }
@@ -107,7 +115,7 @@ async function nameByCorosync(ports: Tools, { nodes }: CrmView, signal: AbortSig
  * Describes how many votes the other nodes would lack for quorum if this node stopped. Returns undefined if they would
  * keep quorum.
  */
-async function lossOfQuorum(ports: Tools, signal: AbortSignal): Promise<QuorumLoss | Unseen | undefined> {
+async function predictQuorumLoss(ports: Tools, signal: AbortSignal): Promise<QuorumLoss | UnknownState | undefined> {
   const result = await quorumLook(ports, signal, timeout);
   const after = quorumAfterLeaving(result);
   if (after === undefined) {
@@ -117,7 +125,7 @@ async function lossOfQuorum(ports: Tools, signal: AbortSignal): Promise<QuorumLo
     return { reason: `corosync-quorumtool does not report the votes: ${message}` };
   }
 
-  const setting = after.hasTieBreaker ? await ports.commands.run(askTieBreaker, { timeout, signal }) : undefined;
+  const setting = after.hasTieBreaker ? await ports.commands.run(tieBreakerCommand, { timeout, signal }) : undefined;
   const decider = setting && tieBreakerOf(after, setting);
   if (!losesQuorum(after, decider)) return undefined;
 
@@ -132,7 +140,7 @@ const policyEffects: Readonly<Record<string, string>> = {
   demote: 'demotes its promotable resources and stops all others',
 };
 
-function withoutQuorum(lack: string, policy = 'stop'): Objection | undefined {
+function describeQuorumLoss(lack: string, policy = 'stop'): Objection | undefined {
   if (policy === 'ignore') return undefined;
   const effect = `${policyEffects[policy] ?? 'stops all its resources'} (no-quorum-policy: ${policy})`;
   const message = `without this node the rest of the cluster ${lack}, so it loses quorum and ${effect}`;
@@ -141,12 +149,12 @@ function withoutQuorum(lack: string, policy = 'stop'): Objection | undefined {
   return { code: 'quorum', message, remedy };
 }
 
-function unmanaged(here: readonly ClusterResource[]): Objection | undefined {
-  const unseenLater = here.filter(({ managed, agent }) => !managed && !agent.startsWith('stonith:'));
-  if (unseenLater.length === 0) return undefined;
+function findUnmanagedObjection(here: readonly ClusterResource[]): Objection | undefined {
+  const leftRunning = here.filter(({ managed, agent }) => !managed && !agent.startsWith('stonith:'));
+  if (leftRunning.length === 0) return undefined;
 
-  const message = `resources that are unmanaged or in maintenance are active here: ${names(unseenLater.map(({ id }) => id))}. They would keep running without Pacemaker, and another node may start them a second time once they are managed again`;
-  const id = shellQuote(unseenLater[0]?.id.replace(/:\d+$/, '') ?? '');
+  const message = `resources that are unmanaged or in maintenance are active here: ${formatNames(leftRunning.map(({ id }) => id))}. They would keep running without Pacemaker, and another node may start them a second time once they are managed again`;
+  const id = shellQuote(leftRunning[0]?.id.replace(/:\d+$/, '') ?? '');
   const remedy = clauses(
     'stop them by hand, or let the cluster manage each of them again',
     `if it is unmanaged: pcs resource manage ${id}`,
@@ -159,7 +167,7 @@ function unmanaged(here: readonly ClusterResource[]): Objection | undefined {
 
 export function fencing({ toBeFenced }: Pick<CrmView, 'toBeFenced'>): Objection | undefined {
   if (toBeFenced.length === 0) return undefined;
-  const message = `fencing of ${names(toBeFenced)} is pending. Until it is done, Pacemaker does not stop on this node, and no node recovers what ran there`;
+  const message = `fencing of ${formatNames(toBeFenced)} is pending. Until it is done, Pacemaker does not stop on this node, and no node recovers what ran there`;
   const remedy = `wait until it is done: crm_mon; stonith_admin --history "*"; if it cannot succeed, first make sure that the peer is powered off, and only then confirm that: stonith_admin --confirm ${shellQuote(toBeFenced[0] ?? 'NODE')}`;
   return { code: 'fencing', message, remedy };
 }
@@ -168,7 +176,10 @@ export function fencing({ toBeFenced }: Pick<CrmView, 'toBeFenced'>): Objection 
  * Objects to a stop if a mount or volume that is no cluster resource uses dlm locks. dlm could then not stop, and the
  * node would be fenced. Cluster resources do not matter, because pacemaker stops them before dlm.
  */
-async function locks(here: readonly ClusterResource[], files: Ports['files']): Promise<Objection | undefined> {
+async function findLockObjection(
+  here: readonly ClusterResource[],
+  files: Ports['files'],
+): Promise<Objection | undefined> {
   // crm_mon may name a clone instance `NAME:0`, but the CIB knows only `NAME`, so the number is removed.
   const ids = new Set(here.map(({ id }) => id.replace(/:\d+$/, '')));
 
@@ -176,7 +187,7 @@ async function locks(here: readonly ClusterResource[], files: Ports['files']): P
     const active = ((await readCib(files))?.resources ?? []).filter(({ id }) => ids.has(id));
     const users = await lockUsersBeside(active, files);
     if (users.length === 0) return undefined;
-    const message = `locks of the cluster are in use outside of its resources: ${names(users)}. dlm could not stop, and this node would be fenced`;
+    const message = `locks of the cluster are in use outside of its resources: ${formatNames(users)}. dlm could not stop, and this node would be fenced`;
     const remedy = 'unmount or deactivate that first (umount; lvchange -an), and repeat the command; see: dlm_tool ls';
     return { code: 'locks', message, remedy };
   } catch (error) {
@@ -184,15 +195,15 @@ async function locks(here: readonly ClusterResource[], files: Ports['files']): P
   }
 }
 
-export const noNodes: Unseen = { reason: 'pacemaker knows no nodes, because its controller has not joined' };
+export const noNodes: UnknownState = { reason: 'pacemaker knows no nodes, because its controller has not joined' };
 
-export function unseen({ reason }: Unseen): Objection {
+export function unseen({ reason }: UnknownState): Objection {
   const message = `muster cannot find out what a stop would do to the cluster: ${reason}`;
   const remedy =
     'check the daemons: systemctl status corosync pacemaker; check what is running here (processes, mounts, addresses); if it may be stopped, add --force';
   return { code: 'unseen', message, remedy };
 }
 
-function names(all: readonly string[]): string {
+function formatNames(all: readonly string[]): string {
   return shortList([...new Set(all)]);
 }

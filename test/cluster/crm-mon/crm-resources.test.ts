@@ -55,11 +55,11 @@ describe.each(pacemakers)('%s', version => {
 
   test('a node with a single resource, or none', () => {
     expect(activeOn('alpha', view(version, 'single-online'))).toEqual([]);
-    const one = fixture(version, 'three-resources');
-    const stdout = one.stdout
+    const recorded = fixture(version, 'three-resources');
+    const stdout = recorded.stdout
       .replace(/<clone[\s\S]*<\/group>\n/, '')
       .replace(/<resource id="fence-all[\s\S]*?<\/resource>/, '');
-    const read = readCrmMon({ ...one, stdout });
+    const read = readCrmMon({ ...recorded, stdout });
     expect('resources' in read && activeOn('n1', read).map(({ id }) => id)).toEqual(['other']);
   });
 

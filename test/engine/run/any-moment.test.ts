@@ -63,7 +63,7 @@ describe('no order to stop leaves a corosync alone', () => {
     ],
   ];
   test.each(variants)('%s', async (_, { from, ...variant }) => {
-    for (const moment of moments.filter(each => each >= (from ?? 0))) {
+    for (const moment of moments.filter(time => time >= (from ?? 0))) {
       const played = await at(moment, world => world.signal('SIGTERM'), variant);
       expect(await isCorosyncAlone(played), `at ${moment} ms: ${played.story.join(', ')}`).toBe(false);
     }

@@ -13,19 +13,19 @@ describe.each([
   ['while the boot waits', 20_000],
   ['after the boot has ended', 200_000],
 ])('%s', (_, late) => {
-  test.each<[string, (one: Boot) => unknown, number, string[]]>([
+  test.each<[string, (machine: Boot) => unknown, number, string[]]>([
     ['both daemons start if nobody objects', () => undefined, 0, [corosync, pacemaker]],
     ['a stop of pacemaker holds', ({ world }) => world.systemd.administrator.stop(pacemaker), 3, []],
     ['a stop of corosync holds', ({ world }) => world.systemd.administrator.stop(corosync), 3, []],
     ['corosync does not start alone if pacemaker is disabled', disable, 3, []],
   ])('%s', async (_, act, code, started) => {
-    const one = await lateBy(late, {
+    const machine = await lateBy(late, {
       file: waitsForData('services: [pcsd]\n'),
       daemons: { corosync: { unitFileState: 'disabled' }, pacemaker: { unitFileState: 'enabled' } },
     });
-    one.at(late - 5000, () => act(one));
-    const run = await one.run('up');
-    await one.pass(5000);
-    expect([run.code, one.started().filter(unit => [corosync, pacemaker].includes(unit))]).toEqual([code, started]);
+    machine.at(late - 5000, () => act(machine));
+    const run = await machine.run('up');
+    await machine.pass(5000);
+    expect([run.code, machine.started().filter(unit => [corosync, pacemaker].includes(unit))]).toEqual([code, started]);
   });
 });

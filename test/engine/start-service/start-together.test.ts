@@ -77,11 +77,11 @@ test.each([
   ['failed', { starts: exitsAtOnce }, /exited with an error/],
   ['dependency', { requires: ['sbd.service'], after: ['sbd.service'] }, /did not start: sbd\.service \(failed\)$/],
 ])('a job of corosync that has ended before muster asks for it has the result %s', async (result, daemon, detail) => {
-  const one = node({ daemons: { corosync: daemon }, units: [{ name: 'sbd.service', starts: exitsAtOnce }] });
-  const { systemd, host } = one.world;
+  const machine = node({ daemons: { corosync: daemon }, units: [{ name: 'sbd.service', starts: exitsAtOnce }] });
+  const { systemd, host } = machine.world;
   const follow = systemd.follow.bind(systemd);
   systemd.follow = unit => host.clock.sleep(50, new AbortController().signal).then(() => follow(unit));
-  const { services } = JSON.parse((await one.run('up', '--format', 'json')).out) as Report;
+  const { services } = JSON.parse((await machine.run('up', '--format', 'json')).out) as Report;
   expect(services[0]?.attempts[0]?.jobResult).toBe(result);
   expect(services[0]?.attempts[0]?.detail).toMatch(detail);
 });

@@ -21,12 +21,12 @@ describe('table', () => {
   });
 
   it('takes the later of two rows with one name', () => {
-    const one = table([
+    const merged = table([
       ['a', 1],
       ['b', 2],
       ['a', 3],
     ]);
-    expect([one.size, one.rows()]).toEqual([2, [3, 2]]);
+    expect([merged.size, merged.rows()]).toEqual([2, [3, 2]]);
   });
 
   it('refuses a name that it does not have', () => {

@@ -6,9 +6,9 @@ const up = { initially: 'active' } as const;
 const running = { daemons: { corosync: up, pacemaker: up, pcsd: up } };
 
 describe('muster down never takes corosync from under pacemaker', () => {
-  const untouched = async (one: CliNode, says: RegExp) => {
-    const { code, err } = await one.run('down', '--force');
-    expect([code, one.requests().includes('stop corosync')]).toEqual([1, false]);
+  const untouched = async (machine: CliNode, says: RegExp) => {
+    const { code, err } = await machine.run('down', '--force');
+    expect([code, machine.requests().includes('stop corosync')]).toEqual([1, false]);
     expect(err).toMatch(says);
   };
 
@@ -38,23 +38,23 @@ describe('muster down never takes corosync from under pacemaker', () => {
     ['', { corosync: up }],
     [', nor calls the node down without corosync', {}],
   ])('of which processes are left after it failed%s', async (_, others) => {
-    const one = node({ daemons: { ...others, pacemaker: { initially: 'failed' } } });
-    one.world.host.files.put('/sys/fs/cgroup/system.slice/pacemaker.service/cgroup.procs', { text: '41\n42\n' });
-    const looked = await one.run('down', '--dry-run');
+    const machine = node({ daemons: { ...others, pacemaker: { initially: 'failed' } } });
+    machine.world.host.files.put('/sys/fs/cgroup/system.slice/pacemaker.service/cgroup.procs', { text: '41\n42\n' });
+    const looked = await machine.run('down', '--dry-run');
     expect([looked.code, looked.err]).toEqual([1, expect.stringMatching(/did not stop: .*processes of it are left/)]);
-    return untouched(one, /processes of it are left/);
+    return untouched(machine, /processes of it are left/);
   });
 });
 
 test('a pacemaker that failed and is gone is down', async () => {
-  const one = node({ daemons: { corosync: up, pacemaker: { initially: 'failed' } } });
-  expect((await one.run('down')).code).toBe(0);
-  expect(one.requests()).toEqual(['stop corosync']);
+  const machine = node({ daemons: { corosync: up, pacemaker: { initially: 'failed' } } });
+  expect((await machine.run('down')).code).toBe(0);
+  expect(machine.requests()).toEqual(['stop corosync']);
 });
 
 test('a pcsd that systemd had to kill holds up only its own stop, and is told', async () => {
-  const one = node({ daemons: { ...running.daemons, pcsd: { ...up, stopFails: 'timeout' } } });
-  const { code, err } = await one.run('down');
-  expect([code, one.requests()]).toEqual([0, ['stop pcsd', 'stop pacemaker', 'stop corosync']]);
+  const machine = node({ daemons: { ...running.daemons, pcsd: { ...up, stopFails: 'timeout' } } });
+  const { code, err } = await machine.run('down');
+  expect([code, machine.requests()]).toEqual([0, ['stop pcsd', 'stop pacemaker', 'stop corosync']]);
   expect(err).toMatch(/pcsd\.service stopped after .*; it did not end by itself within 1min 30s\n/);
 });

@@ -119,7 +119,7 @@ export async function play(schedule: Schedule): Promise<Played> {
     },
     () => configOf(schedule).services.some(({ unit }) => unit === 'corosync.service') && !world.isActive('corosync'),
   );
-  setTheStage(schedule, world);
+  scheduleChanges(schedule, world);
   if (schedule.earlier) await clock.run(schedule.earlier(world));
   const result = await clock.run(
     run({
@@ -224,7 +224,7 @@ function whatIsUnmet(
   return unmet.length > 0 ? `${unmet.map(([name]) => name).join(', ')} is not met` : undefined;
 }
 
-function setTheStage({ needs = {}, happens = {}, signalDelay }: Schedule, world: World): void {
+function scheduleChanges({ needs = {}, happens = {}, signalDelay }: Schedule, world: World): void {
   const { host, systemd } = world;
   for (const [name, { story }] of Object.entries(needs)) {
     for (const { at, step } of story) {
@@ -244,8 +244,8 @@ export function configOf(schedule: Omit<Schedule, 'title' | 'comes'>): Config {
     bootWait: 90_000,
     onUnmet,
     prerequisites: Object.entries(needs).map(([name, need]) => prerequisiteOf(name, need)),
-    services: services.map(each => {
-      const own = typeof each === 'string' ? { unit: each } : each;
+    services: services.map(entry => {
+      const own = typeof entry === 'string' ? { unit: entry } : entry;
       const standard = defaultService(own.unit);
       return { ...standard, backoff: { ...standard.backoff, jitter: false }, ...service, ...own };
     }),

@@ -6,5 +6,5 @@ src/cluster/crm-mon.ts:
     becomes: 'toBeFenced: []'
   unmanaged-not-seen:
     means: muster down leaves resources behind that run unwatched, and start a second time elsewhere
-    code: "managed: each.managed !== 'false'"
+    code: "managed: resource.managed !== 'false'"
     becomes: 'managed: true'

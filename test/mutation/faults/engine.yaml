@@ -20,7 +20,7 @@ src/engine/job.ts:
   no-start-grace:
     test: test/engine/start-service/starting.test.ts
     means: muster gives up at the moment at which systemd's own verdict, which knows why, is due
-    code: ?? Infinity) + startGrace
+    code: ?? Infinity) + startGraceMs
     becomes: ?? Infinity)
   cancelled-job-counts-as-requested:
     means: the report of a stopped run names a service as started whose job was taken back
@@ -29,8 +29,8 @@ src/engine/job.ts:
   running-job-not-noticed:
     test: test/engine/start-service/starting.test.ts
     means: a service that starts slowly is taken for one that is still queued, and cancelled
-    code: unitStates.when(unit, state => !isInactive(state), runs, listening.signal);
-    becomes: unitStates.onChange(unit, state => isInactive(state) || runs(), listening.signal);
+    code: unitStates.when(unit, state => !isInactive(state), onRunning, listening.signal);
+    becomes: unitStates.onChange(unit, state => isInactive(state) || onRunning(), listening.signal);
   done-counts-as-active:
     test: test/engine/job/job-verdict.test.ts
     means: a service that systemd skipped for an unmet condition counts as started
@@ -70,7 +70,7 @@ src/engine/shutdown.ts:
     becomes: ''
   shutdown-not-asked-for:
     means: the SIGTERM of a shutdown reads as one of an administrator
-    code: if (goesDown && !finished.aborted) stop.request('shutdown');
+    code: if (isShuttingDown && !finished.aborted) stop.request('shutdown');
     becomes: ''
 
 src/engine/wait.ts:
@@ -110,8 +110,8 @@ src/engine/wait.ts:
   own-wait-skipped:
     test: test/engine/wait/requires.test.ts
     means: a service is started without what it requires
-    code: return this.waitsFor(service) ? this.#until
-    becomes: return false ? this.#until
+    code: return this.waitsFor(service) ? this.#waitForRequires
+    becomes: return false ? this.#waitForRequires
   own-wait-without-fresh-look:
     test: test/engine/wait/requires.test.ts
     means: a service is started on the word of an old poll
@@ -120,12 +120,12 @@ src/engine/wait.ts:
   waits-on-after-failure:
     test: test/engine/wait/requires.test.ts
     means: the verdict on a dead pacemaker waits for what pcsd requires
-    code: if (await earlier.hasFailed())
+    code: if (await verifier.hasFailed())
     becomes: if (false)
   deadline-per-wait:
     test: test/engine/start-service/starting.test.ts
     means: each wait before another attempt of corosync has the whole deadline anew
-    code: this.#spent += ports.clock.now() - began;
+    code: this.#waitedMs += ports.clock.now() - began;
     becomes: ''
   not-hushed:
     means: what happens to a prerequisite after corosync was requested reads as if the run still waited
@@ -144,7 +144,7 @@ src/engine/context.ts:
   corosync-alone-missed:
     test: test/engine/context/found-stack.test.ts
     means: a corosync that votes alone is let wait for prerequisites
-    code: "return isUp(stateOf(corosync)) ? 'corosync-alone' : 'down';"
+    code: "return isUp(getState(corosync)) ? 'corosync-alone' : 'down';"
     becomes: return 'down';
   queued-pacemaker-missed:
     test: test/engine/context/found-stack.test.ts
@@ -156,14 +156,14 @@ src/engine/begin-run.ts:
   test: test/engine/begin-run.test.ts
   throwing-sink-ends-run:
     means: a full disk under the state file ends the run
-    code: live.delete(sink);
+    code: workingSinks.delete(sink);
     becomes: throw new Error('sink');
 
 src/engine/admin-requests.ts:
   test: test/engine/wait/reload.test.ts
   order-kept-for-later:
     means: an order that came too late takes effect in another wait, of which nobody spoke
-    code: if (this.#accepted.includes(order.is)) {
+    code: if (this.#accepted.includes(request.is)) {
     becomes: if (true) {
   order-wakes-nobody:
     means: muster skip is obeyed when something else happens
@@ -174,13 +174,13 @@ src/engine/unit-states.ts:
   test: test/engine/verify/proved-again.test.ts
   changes-not-told:
     means: a fall is noticed at the next look instead of at once
-    code: for (const [listener, its] of listeners) if (its === unit) listener(state);
+    code: for (const [listener, listenedUnit] of listeners) if (listenedUnit === unit) listener(state);
     becomes: ''
   known-before-state:
     test: test/engine/context/unit-states.test.ts
     means: a unit counts as known before its first state has come
-    code: known.set(unit, promise);
-    becomes: known.set(unit, promise); resolve({} as UnitState);
+    code: firstStates.set(unit, promise);
+    becomes: firstStates.set(unit, promise); resolve({} as UnitState);
 
 src/engine/wakeup.ts:
   test: test/engine/context/waits.test.ts
@@ -225,9 +225,7 @@ src/engine/gate.ts:
   gate-not-woken:
     test: test/engine/gate/gate-requests.test.ts
     means: the end of a target's job is noticed only when something else happens
-    code: |-
-      starting.delete(target);
-      wakeup.poke();
+    code: starting.delete(target); wakeup.poke();
     becomes: starting.delete(target);
   only-first-service-followed:
     means: what only pacemaker is ordered after is not waited for
@@ -240,7 +238,8 @@ src/engine/gate.ts:
   what-stops-is-not-seen:
     test: test/engine/start-service/outlast-stops.test.ts
     means: corosync is started though systemd would refuse pacemaker
-    code: ...[...stops].filter(unit => isBeingStopped(unitStates.get(unit))).map(unit => `${unit}/stop`),
+    code: |-
+  ...[...mayBeStopping].filter(unit => isBeingStopped(unitStates.get(unit))).map(unit => `${unit}/stop`),
     becomes: ''
 
 src/engine/decide-wait.ts:
@@ -267,16 +266,16 @@ src/engine/decide-wait.ts:
     becomes: const required = counted;
   optional-not-waited-for:
     means: an optional prerequisite is not given its time
-    code: const anyOpen = counted.some(
-    becomes: const anyOpen = required.some(
+    code: const isAnyAwaited = counted.some(
+    becomes: const isAnyAwaited = required.some(
   all-as-first:
     means: '`onUnmet: all` tells only the first that is unmet'
-    code: (!anyOpen || (onUnmet === 'first' && firstChecksUntil <= now))
+    code: (!isAnyAwaited || (onUnmet === 'first' && firstChecksUntil <= now))
     becomes: (true)
   given-up-optional-holds-back:
     test: test/engine/wait/waiting.test.ts
     means: what comes after an optional prerequisite that was given up is never looked at
-    code: '|| (!one?.required && isGivenUp(status?.is))'
+    code: '|| (!snapshot?.required && isGivenUp(status?.is))'
     becomes: ''
   left-out-holds-back:
     test: test/engine/wait/left-out.test.ts
@@ -294,19 +293,19 @@ src/engine/decide-wait.ts:
   unawaited-decide:
     test: test/engine/wait/requires.test.ts
     means: what only pcsd requires holds up corosync
-    code: all.filter(({ awaited }) => awaited !== false)
-    becomes: all
+    code: snapshots.filter(({ awaited }) => awaited !== false)
+    becomes: snapshots
 
 src/engine/stop-in-order.ts:
   test: test/engine/stop-in-order/lone-corosync.test.ts
   processes-ignored:
     means: corosync is stopped below what a failed pacemaker has left running
-    code: '? other && (await leftOf(other, ports))'
+    code: '? pacemakerState && (await leftOf(pacemakerState, ports))'
     becomes: '? undefined'
   corosync-stopped-under-pacemaker:
     test: test/engine/stop-in-order/under-pacemaker.test.ts
     means: corosync is stopped under a running pacemaker, whose resources then run on a node that its peers fence
-    code: if (above !== undefined) return failedStop(unit, above);
+    code: if (objection !== undefined) return createFailedStop(unit, objection);
     becomes: ''
   working-stack-stopped:
     test: test/engine/stop-in-order/corosync-that-stays.test.ts
@@ -316,8 +315,8 @@ src/engine/stop-in-order.ts:
   found-corosync-stopped:
     test: test/engine/bring-up/found-up.test.ts
     means: muster stops a corosync that somebody else started
-    code: if (!inOrder || !progress.requested.has(corosync) ||
-    becomes: if (!inOrder ||
+    code: if (!listsPacemaker || !progress.requested.has(corosync) ||
+    becomes: if (!listsPacemaker ||
   stop-amid-shutdown:
     means: a request of ours comes between systemd and its shutdown
     code: progress.ready.has(pacemaker) || stop.shuttingDown
@@ -325,8 +324,8 @@ src/engine/stop-in-order.ts:
   restart-not-awaited:
     test: test/engine/stop-in-order/corosync-that-stays.test.ts
     means: corosync is stopped at the moment at which systemd starts pacemaker once more
-    code: const onItsWay = other && mayRun(other) && !isUp(other) && other.activeState !== 'inactive';
-    becomes: const onItsWay = false;
+    code: const isRestarting = pacemakerState && mayRun(pacemakerState) && !isUp(pacemakerState) && pacemakerState.activeState !== 'inactive';
+    becomes: const isRestarting = false;
   own-start-not-cancelled:
     test: test/engine/run/stopping.test.ts
     means: the stop of a corosync that is still starting waits for its start
@@ -347,7 +346,7 @@ src/engine/bring-up.ts:
     becomes: const failure = undefined;
   watches-outlive-the-wait:
     means: every poll goes on while the run ends
-    code: waits.watchlist.abandon();
+    code: waiter.watchlist.abandon();
     becomes: ''
 
 src/engine/service-failure.ts:
@@ -388,8 +387,8 @@ src/engine/verify.ts:
     becomes: ''
   proved-once-more-only:
     means: what goes down while another one is proved again counts as ready
-    code: while (checks.some(restarts))
-    becomes: if (checks.some(restarts))
+    code: while (checks.some(wasRestarted))
+    becomes: if (checks.some(wasRestarted))
   optional-ends-waits:
     test: test/engine/wait/requires.test.ts
     means: a service that is not required and does not work keeps later ones from being started
@@ -398,8 +397,8 @@ src/engine/verify.ts:
   fall-after-ready-ignored:
     test: test/engine/stop-in-order/lone-corosync.test.ts
     means: the run ends ready with a daemon that died a second before
-    code: 'const fall = isReady(check) ? await this.#fallOf(check) : undefined;'
-    becomes: const fall = undefined;
+    code: 'const exit = isReady(check) ? await this.#confirmDown(check) : undefined;'
+    becomes: const exit = undefined;
   lost-corosync-unheard:
     test: test/engine/stop-in-order/lone-corosync.test.ts
     means: pacemaker is looked at for minutes although corosync is gone
@@ -415,12 +414,12 @@ src/engine/end-run.ts:
   test: test/engine/start-service/outlast-stops.test.ts
   pcsd-forgotten:
     means: a node whose cluster does not come up cannot be looked after either
-    code: await startEvenIfHeld(context).catch(expected);
+    code: await startEvenIfHeld(context).catch(ignoreStopOrLostBus);
     becomes: ''
   lone-corosync-forgotten:
     test: test/engine/stop-in-order/lone-corosync.test.ts
     means: a node without pacemaker goes on voting after a failed run
-    code: await stopLoneCorosync(context).catch(expected);
+    code: await stopLoneCorosync(context).catch(ignoreStopOrLostBus);
     becomes: ''
   findings-not-awaited:
     test: test/engine/inquiry.test.ts
@@ -444,7 +443,7 @@ src/engine/start-in-order.ts:
   retry-without-gate:
     test: test/engine/start-service/starting.test.ts
     means: corosync is tried again while what it needs is gone
-    code: new Start(context, service, waits, this.#joint)
+    code: new Start(context, service, waiter, this.#joint)
     becomes: new Start(context, service, undefined, this.#joint)
   last-service-not-verified:
     test: test/engine/verify/verifying.test.ts
@@ -453,7 +452,7 @@ src/engine/start-in-order.ts:
     becomes: return failure;
   below-pacemaker-started:
     means: muster starts a corosync below a pacemaker that runs without it
-    code: return downBelow;
+    code: return stackFailure;
     becomes: ''
 
 src/engine/start-service.ts:
@@ -461,7 +460,7 @@ src/engine/start-service.ts:
   own-stop-overridden:
     test: test/engine/start-service/own-stop.test.ts
     means: what an administrator stops while the run starts it comes up again
-    code: if (progress.started.has(other))
+    code: if (progress.started.has(stoppingUnit))
     becomes: if (false)
   outlasted-without-end:
     test: test/engine/start-service/outlast-stops.test.ts
@@ -471,13 +470,13 @@ src/engine/start-service.ts:
   asked-again-unseen:
     test: test/engine/start-service/outlast-stops.test.ts
     means: corosync is asked for again though a prerequisite was lost while something stopped
-    code: const objection = await this.#objectionToRetry();
+    code: const objection = await this.#waitUntilRetryAllowed();
     becomes: const objection = undefined as string | undefined;
   asked-for-apart:
     test: test/engine/start-service/start-together.test.ts
     means: a muster that is killed while corosync starts leaves it without pacemaker
-    code: both?.request() ?? follow()
-    becomes: follow()
+    code: joint?.request() ?? adoptQueuedJob()
+    becomes: adoptQueuedJob()
   stack-of-others-stopped:
     test: test/engine/bring-up/whole-stack.test.ts
     means: a stack that somebody started between two attempts is stopped as if it were ours
@@ -485,8 +484,8 @@ src/engine/start-service.ts:
     becomes: "return { is: 'active' };"
   retry-not-awaited:
     means: another attempt does not wait for the gate
-    code: this.#unmet = await this.#waits?.beforeRetry();
-    becomes: void this.#waits?.beforeRetry();
+    code: this.#retryBlocker = await this.#waiter?.beforeRetry();
+    becomes: void this.#waiter?.beforeRetry();
   no-reset-failed:
     means: systemd's own start limit ends the attempts early
     code: await ports.systemd.resetFailed(this.service.unit);
@@ -503,7 +502,8 @@ src/engine/start-service.ts:
     becomes: ''
   pause-not-awaited:
     means: all attempts come at once
-    code: '...backoffOptions({ ...backoff, initial }),'
+    code: |-
+  ...toRetryOptions({ ...backoff, initial }),
     becomes: 'minTimeout: 0,'
   jitter-not-awaited:
     test: test/engine/start-service/backoff.test.ts
@@ -575,7 +575,7 @@ src/engine/watch.ts:
   looks-for-ever:
     test: test/engine/gate/gate.test.ts
     means: two slow looks make each other old, and the start never comes
-    code: '&& this.#seen.at < since'
+    code: '&& this.#latest.at < since'
     becomes: ''
   met-since-kept-on-loss:
     means: what flaps counts as stable
@@ -588,22 +588,22 @@ src/engine/watch.ts:
     becomes: this.#metSince =
   freshness-turned-round:
     means: fresh observations are looked at again, old ones are believed
-    code: this.#seen.at > freshFor
-    becomes: this.#seen.at < freshFor
+    code: this.#latest.at > freshFor
+    becomes: this.#latest.at < freshFor
   change-wakes-nobody:
     means: what is met is noticed at the deadline
-    code: this.#onNews(this); wakeup.poke();
-    becomes: this.#onNews(this);
+    code: this.#onChange(this); wakeup.poke();
+    becomes: this.#onChange(this);
   watched-before-started:
     test: test/engine/prompting.test.ts
     means: the failure of yesterday ends the wait for a unit that muster has just asked for
-    code: this.#start(
-    becomes: watch(), this.#start(
+    code: this.#startUnitsAndActions(
+    becomes: startChecks(), this.#startUnitsAndActions(
 src/engine/watchlist.ts:
   test: test/engine/watchlist.test.ts
   after-ignored:
     means: a mount is tried before its server answers
-    code: 'after.every(isPast) &&'
+    code: after.every(isDone) &&
     becomes: ''
   watched-for-ever:
     test: test/engine/wait/requires.test.ts
@@ -612,11 +612,11 @@ src/engine/watchlist.ts:
     becomes: const reason
   reload-begins-anew:
     means: a reload of the file forgets since when the unchanged ones have been met, and their timeouts begin again
-    code: old && sameContent(old.prerequisite, each)
+    code: old && sameContent(old.prerequisite, prerequisite)
     becomes: 'false'
   removed-is-watched-on:
     means: what is not in the file any more is polled until the run ends
-    code: Watch.end(this.#where(watch => watch !== watches.get(watch.name)));
+    code: Watch.end(this.#filter(watch => watch !== watches.get(watch.name)));
     becomes: ''
 src/engine/prompting.ts:
   test: test/engine/prompting.test.ts
@@ -634,5 +634,5 @@ src/engine/prompting.ts:
     becomes: if (false) startAfterFailures(
   job-while-nothing-waits:
     means: a new job of an optional unit delays a cluster whose prerequisites are met
-    code: while (!prompted.isAwaited());
+    code: while (!prerequisite.isAwaited());
     becomes: while (false);

@@ -43,7 +43,7 @@ src/services/pacemaker.ts:
     becomes: if (false) {
   other-node-judged:
     means: a node counts as online because another one is
-    code: 'nodes.find(each => each.name === name)'
+    code: nodes.find(candidate => candidate.name === name)
     becomes: nodes[0]
 
 src/services/pcsd.ts:

@@ -111,7 +111,7 @@ function contentsOf(names: ReadonlyMap<string, File>): FolderContent[] {
   return [...names].reduce<FolderContent[]>(
     (contents, [name, { text, synced }]) => {
       const possible = synced === text ? [text] : [text, text.slice(0, text.length / 2), synced ?? ''];
-      return contents.flatMap(content => [...new Set(possible)].map(one => ({ ...content, [name]: one })));
+      return contents.flatMap(content => [...new Set(possible)].map(version => ({ ...content, [name]: version })));
     },
     [{}],
   );
