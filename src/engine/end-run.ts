@@ -28,7 +28,7 @@ export async function endRun(activeRun: ActiveRun, startEnding: Ending): Promise
 
   await watchOver(context).catch(ignoreStopOrLostBus);
   await leaveGuard(context);
-  const [findings] = await Promise.all([diagnostics.findings(), publisher?.end(context, ending.outcome)]);
+  const [findings] = await Promise.all([diagnostics.findings(), publisher?.publishOutcome(context, ending.outcome)]);
   return reportResult(context, mentionObstacles(ending), findings);
 }
 

@@ -55,7 +55,7 @@ export class Publisher {
    * Writes the run's outcome to pacemaker's node attributes if pacemaker runs, and gives up after 5 s. Call it once, at
    * the end of the run.
    */
-  async end(context: RunContext, outcome: Outcome): Promise<void> {
+  async publishOutcome(context: RunContext, outcome: Outcome): Promise<void> {
     const { unitStates, stop } = context;
     this.#starting?.abort();
     await this.#writing;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createRejoinGuard, guardFolder } from '../../src/engine/guard.ts';
+import { createRejoinGuard, guardFiles, guardFolder } from '../../src/engine/guard.ts';
 import { heldByGuard } from '../../src/engine/rejoin.ts';
 import { createVirtualHost } from '../harnesses/simulation/host.ts';
 import { plainUnit } from '../support/unit-details.ts';
@@ -7,15 +7,21 @@ import { contextOf, silentStates } from './support/context.ts';
 import { configOf } from './support/schedule.ts';
 
 test.each([
-  ['holds a node that has crashed', 'running', 'held'],
-  ['lets a node join after an orderly stop', 'clean', undefined],
-])('afterUncleanShutdown: hold %s', async (_, marker, outcome) => {
+  ['holds a node that has crashed', 'running', /was not stopped in order/],
+  ['lets a node join after an orderly stop', 'clean', /^not held$/],
+])('afterUncleanShutdown: hold %s', async (_, marker, reason) => {
   const { files, clock } = createVirtualHost();
+  for (const name of guardFiles) files.remove(`${guardFolder}/${name}`);
   files.put(`${guardFolder}/${marker}`, { text: 'earlier-run' });
   const config = configOf({});
   const rejoin = { ...config.rejoin, afterUncleanShutdown: 'hold' } as const;
-  const guard = createRejoinGuard({ files, clock, rejoin, bootId: 'boot' });
+  const guard = createRejoinGuard({
+    files: { ...files, write: () => Promise.resolve() },
+    clock,
+    rejoin,
+    bootId: 'boot',
+  });
   const context = contextOf({ config: { ...config, rejoin }, guard, clock, unitStates: silentStates(plainUnit) });
   const ending = await clock.run(heldByGuard(context));
-  expect(ending?.outcome).toBe(outcome);
+  expect(ending?.reason ?? 'not held').toMatch(reason);
 });

@@ -44,7 +44,7 @@ src/engine/job.ts:
   fatal-exit-is-tried-again:
     test: test/engine/job/job-verdict.test.ts
     means: a fenced node whose pacemaker shut itself down for good is started again
-    code: ", 'ended-for-good']"
+    code: ", 'ended-for-good', ]"
     becomes: ']'
   rival-outlasted:
     test: test/engine/start-service/hopeless.test.ts
@@ -158,6 +158,11 @@ src/engine/begin-run.ts:
     means: a full disk under the state file ends the run
     code: workingSinks.delete(sink);
     becomes: throw new Error('sink');
+  run-not-over:
+    test: test/engine/run/shutdown.test.ts
+    means: watches of units outlive the run
+    code: '=> finished.abort()'
+    becomes: '=> undefined'
 
 src/engine/admin-requests.ts:
   test: test/engine/wait/reload.test.ts
@@ -238,9 +243,8 @@ src/engine/gate.ts:
   what-stops-is-not-seen:
     test: test/engine/start-service/outlast-stops.test.ts
     means: corosync is started though systemd would refuse pacemaker
-    code: |-
-  ...[...mayBeStopping].filter(unit => isBeingStopped(unitStates.get(unit))).map(unit => `${unit}/stop`),
-    becomes: ''
+    code: isBeingStopped(unitStates.get(unit))
+    becomes: 'false'
 
 src/engine/decide-wait.ts:
   test: test/engine/decide-wait.test.ts
@@ -427,13 +431,6 @@ src/engine/end-run.ts:
     code: Promise.all([diagnostics.findings(),
     becomes: Promise.all([[],
 
-src/engine/begin-run.ts:
-  test: test/engine/run/shutdown.test.ts
-  run-not-over:
-    means: watches of units outlive the run
-    code: "=> finished.abort()"
-    becomes: "=> undefined"
-
 src/engine/start-in-order.ts:
   test: test/engine/stop-in-order/lone-corosync.test.ts
   goes-on-after-failure:
@@ -502,9 +499,8 @@ src/engine/start-service.ts:
     becomes: ''
   pause-not-awaited:
     means: all attempts come at once
-    code: |-
-  ...toRetryOptions({ ...backoff, initial }),
-    becomes: 'minTimeout: 0,'
+    code: toRetryOptions({ ...backoff, initial }),
+    becomes: '{ minTimeout: 0 },'
   jitter-not-awaited:
     test: test/engine/start-service/backoff.test.ts
     means: all nodes try again at the same moment
