@@ -19,7 +19,7 @@ test.each([line, String.raw` notice: n1-app_start_0:7 [ no key\n ]`, ' warning: 
   },
 );
 
-test('leaves out the words of another operation, and adds none to a reason or to the failure of a peer', async () => {
+test('ignores the output of another operation, and adds none to a given reason or to the failure of a peer', async () => {
   expect(await reasonWith(line.replace('app', 'webapp'))).toBe('error');
   expect(await reasonWith(line, failures('app_start_0', ['n1'], 'no data'))).toBe('no data');
   expect(await reasonWith(line, failures('app_start_0', ['n2'], ''))).toBe('error');

@@ -29,7 +29,7 @@ describe('the tool that a text names', () => {
     expect(await forThisNode('end it: pcs node unstandby n1', withPrograms(...programs))).toBe(text);
   });
 
-  test('where the disk cannot say: pcs', async () => {
+  test('is pcs if the disk cannot be read', async () => {
     expect(await hasOnlyCrmsh({ type: () => Promise.reject(new Error('EIO')) })).toBe(false);
   });
 

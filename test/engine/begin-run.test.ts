@@ -4,7 +4,7 @@ import type { RunEvent } from '../../src/engine/event.ts';
 import { createVirtualClock } from '../harnesses/simulation/clock.ts';
 
 describe('sinks', () => {
-  test('one that throws is left out from then on, and the others hear all', () => {
+  test('a sink that throws is dropped, and the others get all events', () => {
     const clock = createVirtualClock();
     const heard: RunEvent[] = [];
     let calls = 0;

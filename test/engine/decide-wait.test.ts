@@ -26,13 +26,13 @@ const pending = { watchedAt: undefined, status: 'unknown' } as const;
 const verdictOf = (standings: readonly PrerequisiteSnapshot[], now: number, onUnmet: 'first' | 'all' = 'first') =>
   decideWait(standings, now, deadline, onUnmet).verdict;
 
-describe('broken while others were never looked at', () => {
+describe('broken while others were never checked', () => {
   const unseen = { status: 'unknown', wasChecked: false } as const;
   const later = 1000;
   const verdict = (others: readonly PrerequisiteSnapshot[], now: number, onUnmet: 'first' | 'all' = 'first') =>
     decideWait([standing('bad', { status: 'broken' }), ...others], now, 60_000, onUnmet).verdict;
 
-  test('is told with what the first looks at the others say, or after 2 s without', () => {
+  test('is reported after the first checks of the others, or after 2 s', () => {
     expect(verdict([standing('a', unseen)], later)).toEqual({ is: 'waiting', wakeAt: 2000 });
     expect(verdict([standing('a', unseen)], 2000)).toEqual({ is: 'broken', names: ['bad'] });
     const looked = standing('a', { status: 'broken' });
@@ -91,7 +91,7 @@ describe('one prerequisite', () => {
   });
 });
 
-test('what comes after many ways to one lost thing is given up with it, however many ways there are', () => {
+test('all that depends on a failed prerequisite is given up, over any number of paths', () => {
   const layers = Array.from({ length: 60 }, (_, i) =>
     ['a', 'b'].map(side =>
       standing(`${side}${i}`, { ...pending, after: i === 0 ? ['root'] : [`a${i - 1}`, `b${i - 1}`] }),
@@ -103,7 +103,7 @@ test('what comes after many ways to one lost thing is given up with it, however 
   expect(verdictOf([lost, ...layers], 10, 'all')).toEqual({ is: 'broken', names: ['root'] });
 });
 
-test('a chain as long as a file can have is judged without end of the stack', () => {
+test('the longest possible chain does not overflow the call stack', () => {
   const chain = Array.from({ length: mostPrerequisites }, (_, i) =>
     standing(`p${i}`, { ...pending, after: i === 0 ? ['root'] : [`p${i - 1}`] }),
   );
@@ -155,14 +155,14 @@ describe('all together', () => {
     expect(verdictOf(standings, 10)).toEqual({ is: 'waiting', wakeAt: 25 });
   });
 
-  test('one that waits for its turn does not set the alarm', () => {
+  test('a pending prerequisite does not set the time of the next decision', () => {
     expect(verdictOf([unmet, standing('b', { ...pending, after: ['unmet'], timeout: 3 })], 10)).toEqual({
       is: 'waiting',
       wakeAt: 100,
     });
   });
 
-  test('at the deadline those that were looked at are named, not those that waited for them', () => {
+  test('at the deadline those that were checked are named, not those that waited for them', () => {
     expect(verdictOf([unmet, standing('b', { ...pending, after: ['unmet'] })], 100)).toEqual({
       is: 'late',
       names: ['unmet'],

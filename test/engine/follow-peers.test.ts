@@ -120,7 +120,7 @@ describe('followPeers', () => {
     },
     {
       ...site(),
-      title: 'gives up an optional prerequisite that delays the check of a required one',
+      title: 'gives up an optional prerequisite that delays the check of a required prerequisite',
       needs: { ...site().needs, disk: event('met 5s', { after: ['san'] }) },
       happens: peerStarts,
       comes: startsAt(27.5, 'degraded'),

@@ -62,13 +62,13 @@ describe('start: true', () => {
       comes: ['0s start store', ...bringsUp('2s')],
     },
     {
-      title: 'tells that the start failed',
+      title: 'reports that the start failed',
       needs: { store: started({ starts: [{ takes: 1000, ends: { exitStatus: 3 } }] }) },
       comes: ['0s start store', ...onlyPcsd('1s', 'broken 4')],
       says: /^prerequisite store is broken: store\.service exited with an error \(status 3\), and nothing starts it again$/,
     },
     {
-      title: 'tells that systemd refused',
+      title: 'reports that systemd refused',
       needs: { store: started({ loadState: 'masked' }) },
       comes: ['0s start store', ...onlyPcsd('0s', 'broken 4')],
       says: /store\.service is masked; muster could not start store\.service, because it is masked/,
@@ -86,7 +86,7 @@ describe('start: true', () => {
       comes: ['28s start store', ...bringsUp('30s')],
     },
     {
-      title: 'tells that what it requires did not start',
+      title: 'reports that what it requires did not start',
       needs: { store: started({ requires: ['shelf.service'], after: ['shelf.service'] }) },
       units: [{ name: 'shelf.service', starts: [{ takes: 1000, ends: { exitStatus: 1 } }] }],
       deadline: '5s',
@@ -110,7 +110,7 @@ describe('start: true', () => {
       neverTells: ['prerequisite-broken'],
     })),
     {
-      title: 'a dry run goes on with what comes after it: looked at once, too',
+      title: 'a dry run goes on with what comes after it: checked once, too',
       needs: {
         store: started(),
         there: event('met', { after: ['store'] }),
@@ -134,14 +134,14 @@ describe('start: true', () => {
       comes: ['0s ready 0'],
     },
     {
-      title: 'a dry run tells of what no start can mend',
+      title: 'a dry run reports what no start can repair',
       needs: { store: started({ loadState: 'masked' }) },
       dryRun: true,
       comes: ['0s broken 4'],
       says: /store\.service is masked/,
     },
     {
-      title: 'a dry run tells of a start that would bring up the cluster',
+      title: 'a dry run reports a start that would bring up the cluster',
       needs: { store: started({ requires: ['corosync.service'] }) },
       dryRun: true,
       deadline: '5s',
@@ -149,7 +149,7 @@ describe('start: true', () => {
       says: /it would bring up corosync\.service with it/,
     },
     {
-      title: 'an order to stop comes first',
+      title: 'a stop request comes first',
       needs: { a: event('met 3s'), store: started({}, { after: ['a'] }) },
       happens: { '2s': world => world.signal('SIGTERM') },
       comes: ['2s interrupted 143'],
@@ -234,7 +234,7 @@ describe('start: true at boot', () => {
       comes: [...starts(0, 7), ...bringsUp('10s')],
     },
     {
-      title: 'a long attempt repeats a cancelled start after each deadline, as a new attempt would',
+      title: 'a long invocation repeats a cancelled start after each deadline, as a restart would',
       attempt: 5,
       tried: '7200s',
       deadline: '600s',

@@ -4,7 +4,7 @@ import { allUp, playWithAttributes, type Answer } from './support/node-attribute
 import type { Schedule } from './support/schedule.ts';
 
 describe('publish: true', () => {
-  test('tells at once that the node is starting and what is unmet, and at the end how it went', async () => {
+  test('reports at once that the node is starting and what is unmet, and at the end how it went', async () => {
     const needs = { a: event('met'), nas: event('lost', { required: false, timeout: '1s' }) };
     const { values, result, codes } = await playWithAttributes({ needs });
     expect(values).toEqual([
@@ -27,7 +27,7 @@ describe('publish: true', () => {
     ]);
   });
 
-  test('what only a service behind pacemaker waits for is listed, and keeps no resource away that may have to bring it', async () => {
+  test('an unmet prerequisite of a later service is listed, but does not mark the node as degraded', async () => {
     const { values } = await playWithAttributes({
       needs: { data: event('met 10s') },
       services: ['corosync.service', 'pacemaker.service', { unit: 'pcsd.service', requires: ['data'] }],
@@ -38,7 +38,7 @@ describe('publish: true', () => {
     ]);
   });
 
-  test('but a service that does not work does, whatever else is unmet', async () => {
+  test('a failed service marks the node as degraded', async () => {
     const { values } = await playWithAttributes({
       needs: { data: event('lost', { required: false, timeout: '1s' }) },
       services: [
@@ -56,14 +56,14 @@ describe('publish: true', () => {
     ]);
   });
 
-  test('the attribute daemon comes later than pacemaker: tried again till it answers', async () => {
+  test('the attribute daemon comes later than pacemaker: tried again until it answers', async () => {
     const late: Answer = (_, { host }) => (host.clock.now() < 1400 ? { exitCode: 102 } : {});
     const { values, codes } = await playWithAttributes({}, late);
     expect(values[0]).toBe('1550 muster-degraded --update 0');
     expect(codes).toEqual([]);
   });
 
-  test('of a stack that was found running only the end is told, by what is unmet now', async () => {
+  test('for a stack that was already running, only the outcome is published', async () => {
     const { values } = await playWithAttributes({ daemons: allUp, needs: { a: event('lost') } });
     expect(values.map(line => line.replace(/^\d+ /, ''))).toEqual([
       'muster-degraded --update 1',
@@ -95,7 +95,7 @@ describe('publish: true', () => {
     expect([written, codes]).toEqual([[], []]);
   });
 
-  test.each(['SIGTERM', 'shutdown'] as const)('an end by %s is not told', async cause => {
+  test.each(['SIGTERM', 'shutdown'] as const)('an interruption by %s is not published', async cause => {
     const { values, result } = await playWithAttributes({ happens: { '1500ms': world => world.signal(cause) } });
     expect(result.outcome).toBe('interrupted');
     expect(values.filter(line => line.includes('muster-outcome'))).toEqual(['300 muster-outcome --update starting']);

@@ -55,7 +55,7 @@ describe('services of the file', () => {
     ['[app, corosync, pacemaker]', {}, [app.name, corosync, pacemaker]],
     ['[corosync, app, pacemaker]', { after: [corosync], before: [pacemaker] }, [corosync, app.name, pacemaker]],
     ['[corosync, pacemaker, app]', { after: [pacemaker] }, [corosync, pacemaker, app.name]],
-  ])('%s keep their jobs, so the boot ends after them', async (services, orders, order) => {
+  ])('%s keep their jobs, so multi-user.target is reached after them', async (services, orders, order) => {
     const enabled = [{ ...app, ...orders, starts: [{ takes: 1000 }] }, afterBoot];
     const machine = await lateBy(20_000, { file: waitsForData(`services: ${services}\n`), enabled, gated: [app.name] });
     expect([(await machine.run('up')).code, stops(machine)]).toEqual([0, ['stop muster-gate']]);

@@ -61,7 +61,7 @@ function listOf(declared: Record<string, NeedOptions & { readonly freshFor?: num
 }
 
 describe('watches begin when their turn comes', () => {
-  test('at the first judgement, those that come after nothing', () => {
+  test('those without `after` begin at the first decision', () => {
     const { judge, watched } = listOf({ a: {}, b: { after: ['a'] } });
     expect(watched()).toEqual([]);
     judge();
@@ -87,7 +87,7 @@ describe('watches begin when their turn comes', () => {
     expect(judge()).toBe('waiting');
   });
 
-  test('the others in the same judgement that finds theirs met, and each once', () => {
+  test('the others begin once, in the decision that finds their `after` met', () => {
     const { judge, tell, watched, lines } = listOf({ a: {}, b: { after: ['a'] } });
     judge();
     tell('a', met);
@@ -101,8 +101,8 @@ describe('watches begin when their turn comes', () => {
   });
 });
 
-describe('what is told', () => {
-  test('an observation only when it says something new, a change of standing once; only that is judged anew', () => {
+describe('what is reported', () => {
+  test('only new observations and changes of status, and only a change wakes the wait', () => {
     const { judge, tell, lines, changes } = listOf({ a: {} });
     judge();
     for (const observation of [unmet, unmet, { ...unmet, reason: 'still not' }, met, met]) {
@@ -130,7 +130,7 @@ describe('what is told', () => {
     expect(lines()).toEqual(['prerequisite-observed a: not there', 'prerequisite-lost a: not there']);
   });
 
-  test('a flap between two judgements starts `stable` anew', async () => {
+  test('a flap between two decisions starts `stable` anew', async () => {
     const { clock, judge, tell, lines } = listOf({ a: { stable: '3s' } });
     judge();
     tell('a', met);
@@ -146,8 +146,8 @@ describe('what is told', () => {
   });
 });
 
-describe('old looks', () => {
-  test('only polled ones that are met and old are looked at again, all at the same time', async () => {
+describe('old checks', () => {
+  test('only polled ones that are met and old are checked again, all at the same time', async () => {
     const { clock, watchlist, judge, tell, looks, all } = listOf({
       event: {},
       fresh: { freshFor: 5000 },
@@ -176,7 +176,7 @@ describe('old looks', () => {
   });
 });
 
-describe('another list', () => {
+describe('a reloaded list of prerequisites', () => {
   test('ends the watches of those that are not in it, and keeps those that are the same', () => {
     const { watchlist, judge, tell, watched, lines } = listOf({ a: {}, b: {}, c: {} });
     judge();
@@ -191,15 +191,15 @@ describe('another list', () => {
   });
 });
 
-describe('a single look, for a stack that runs already', () => {
-  test('at all that are not watched; met ones are told as met, the others as not waited for', async () => {
+describe('a single check, for a stack that runs already', () => {
+  test('checks all unwatched prerequisites, and reports them as met or skipped', async () => {
     const { clock, watchlist, lines, looks } = listOf({ a: {}, b: { look: unmet } });
     expect(await clock.run(watchlist.lookOnce(new Set(), 'it runs'))).toEqual(['b']);
     expect(looks).toEqual(['a', 'b']);
     expect(lines()).toEqual(expect.arrayContaining(['prerequisite-met a', 'prerequisite-skipped b: it runs']));
   });
 
-  test('what is watched is not looked at again, and one met since the last judgement is met', async () => {
+  test('what is watched is not checked again, and one met since the last decision is met', async () => {
     const { clock, watchlist, judge, tell, lines, looks } = listOf({ a: {}, b: {}, c: {} });
     judge();
     tell('a', met);
@@ -215,7 +215,7 @@ describe('a single look, for a stack that runs already', () => {
     expect(watchlist.observationOf('c')).toEqual(unmet);
   });
 
-  test('what is watched and has told nothing yet is looked at: that nobody has seen it does not mean that it is missing', async () => {
+  test('a watched prerequisite without a result is checked, and not assumed to be missing', async () => {
     const { clock, watchlist, judge, lines, looks } = listOf({ a: {} });
     judge();
     expect(await clock.run(watchlist.lookOnce(new Set(), 'it runs'))).toEqual([]);

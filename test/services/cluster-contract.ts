@@ -93,7 +93,7 @@ export function describeCluster(name: string, open: () => Promise<ClusterNode>):
       await looksUntil('pacemaker', ({ cluster }) => cluster?.standby === false);
     });
 
-    test('so is one in maintenance', async () => {
+    test('a node in maintenance is online', async () => {
       await node.setMaintenance(true);
       const looks = await looksUntil('pacemaker', ({ cluster }) => cluster?.maintenance === true);
       expect(looks.at(-1)).toMatchObject({ status: 'met', reason: 'node n1 is online, maintenance; DC is n1' });

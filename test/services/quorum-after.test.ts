@@ -62,13 +62,13 @@ const answer = (...[nodes, total, quorum, rows, exitCode = 0]: [number, number, 
 const qdevice =
   '         1          1    A,V,NMW n1 (local)\n         2          1    A,V,NMW n2\n         0          1            Qdevice';
 
-test('half of an odd cluster is one less, where its tie breaker counts at all', () => {
+test('the tie breaker rounds half of an odd cluster down', () => {
   const three = answer(3, 3, '3', '  1   1 n1 (local)\n  2   1 n2\n  3   1 n3');
   const after = quorumAfterLeaving({ ...three, stdout: three.stdout.replace('Quorate ', 'Quorate AutoTieBreaker ') });
   expect(after && [losesQuorum(after, 2), losesQuorum(after, 1)]).toEqual([false, true]);
 });
 
-test('a node that decides by default is known before corosync 3.1, too', () => {
+test('the default tie breaker is recognised before corosync 3.1 too', () => {
   const after = quorumAfterLeaving(fixture('corosync-3.1.7', 'tie-breaker-two'));
   expect(after && tieBreakerOf(after, fixture('corosync-2.4.5', 'tie-breaker-node-not-set'))).toBe(1);
 });
@@ -98,7 +98,7 @@ test.each([
   expect(after && losesQuorum(after, undefined)).toBe(loses);
 });
 
-test('a corosync that hangs tells nothing', () => {
+test('the votes are unknown if corosync hangs', () => {
   expect(quorumAfterLeaving(timedOut)).toBeUndefined();
 });
 

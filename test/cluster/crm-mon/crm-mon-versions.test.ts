@@ -78,7 +78,7 @@ function crmMon({ api, options, node, separator, promoted, resource }: Form): st
 </pacemaker-result>`;
 }
 
-it.each(Object.entries(forms))('Pacemaker %s tells the same of a cluster', (_, form) => {
+it.each(Object.entries(forms))('the output of Pacemaker %s gives the same cluster state', (_, form) => {
   const view = readCrmMon(ended(0, crmMon(form)));
   if ('reason' in view) throw new Error(view.reason);
   expect(judgeNode(view, 'n1')).toMatchObject({ status: 'met', reason: 'node n1 is online; DC is n2' });

@@ -9,7 +9,7 @@ function view(version: string, name: string) {
 }
 
 describe.each(pacemakers)('%s', version => {
-  test('tells what is active where, through clones and groups', () => {
+  test('reports what is active where, through clones and groups', () => {
     const read = view(version, 'three-resources');
     expect(activeOn('n1', read).map(({ id, agent }) => `${id} ${agent}`)).toEqual([
       'dlm ocf:pacemaker:controld',
@@ -88,7 +88,7 @@ test.each([
   expect(readCrmMon(result)).toMatchObject({ reason: expect.stringMatching(reason) as string });
 });
 
-test('an error about the configuration is not told as a lost connection', () => {
+test('an error about the configuration is not reported as a lost connection', () => {
   const { stdout, ...rest } = fixture('pacemaker-3.0.0', 'corosync-killed');
   const error = '<error>Update does not conform to the configured schema</error>';
   expect(readCrmMon({ ...rest, stdout: stdout.replace(/<error>.*?<\/error>/s, error) })).toMatchObject({

@@ -34,7 +34,7 @@ test.each([
     says: 'parse error in config: This totem parser can only parse version 2 configurations.',
   },
   {
-    title: 'corosync, on a busy node: systemd has told of its end meanwhile',
+    title: 'corosync, on a busy node: systemd has announced its end meanwhile',
     unit: 'corosync.service',
     log: [
       ...corosyncLog.slice(0, 3),
@@ -133,6 +133,6 @@ test.each([
     false,
   ],
   ['a unit whose words are not known', 'other.service', [], false],
-])('more is to come of %s: by what is logged', (_, unit, log, expected) => {
+])('the log shows whether %s may still log its exit reason', (_, unit, log, expected) => {
   expect(mayYetSpeak(unit, log)).toBe(expected);
 });

@@ -41,7 +41,7 @@ test('takes the lines of one invocation, not those of the attempt before', async
   );
 });
 
-test('reads again, a few times, what a daemon that says why it ends has not said yet', async () => {
+test('reads the log again a few times while the exit reason is missing', async () => {
   const commands = answering({ journalctl: { exitCode: 0, stdout: 'one\n' } });
   await lastLog(commands, { unit: 'corosync.service', id: 'abc' }, running);
   expect(commands.calls).toHaveLength(10);
@@ -112,7 +112,7 @@ test('reads no second time where the journal cannot be read', async () => {
   expect(commands.calls).toHaveLength(1);
 });
 
-test('is of the last process and invocation of a unit', () => {
+test('selects the last process and invocation of a unit', () => {
   const details = { ...plainUnit('corosync.service'), invocationId: 'abc', service: plainService({ lastPid: 71 }) };
   expect(invocationOf(details, 'b')).toEqual({
     unit: 'corosync.service',

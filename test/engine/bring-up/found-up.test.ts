@@ -26,7 +26,7 @@ describe('a stack that runs already is verified and left as it is', () => {
       says: /are up and work/,
     },
     {
-      title: 'prerequisites are looked at once, and not waited for',
+      title: 'prerequisites are checked once, and not waited for',
       daemons: allUp,
       needs: { a: event('lost'), b: polled('lost'), c: event('met') },
       comes: ['2s degraded 0'],
@@ -41,7 +41,7 @@ describe('a stack that runs already is verified and left as it is', () => {
       neverTells: ['gate-passed', 'prerequisite-late'],
     },
     {
-      title: 'what corosync has read long since is not missing',
+      title: 'a failed check of corosync.conf does not degrade a running cluster',
       daemons: allUp,
       needs: {
         config: {
@@ -59,7 +59,7 @@ describe('a stack that runs already is verified and left as it is', () => {
       tells: ['prerequisite-skipped config 0s', 'finding 2s'],
     },
     {
-      title: 'a prerequisite that takes its time does not hold up the looks at the services',
+      title: 'a prerequisite that takes its time does not hold up the checks of the services',
       daemons: allUp,
       needs: { a: polled('silent') },
       comes: ['5s degraded 0'],
@@ -96,7 +96,7 @@ describe('a stack that runs already is verified and left as it is', () => {
       comes: onlyPcsd('0s', 'failed 1'),
     },
     {
-      title: 'an order to stop while it is verified',
+      title: 'a stop request while it is verified',
       daemons: allUp,
       needs: { a: polled('silent') },
       happens: { '1s': world => world.signal('SIGTERM') },
@@ -152,7 +152,7 @@ describe('corosync found alone: the run goes on at once', () => {
       neverTells: ['lone-corosync'],
     },
     {
-      title: 'an order to stop',
+      title: 'a stop request',
       daemons: { ...corosync, pacemaker: { type: 'notify', starts: [{ takes: 3000 }] } },
       happens: { '1s': world => world.signal('SIGINT') },
       comes: ['0s start pacemaker', '1s interrupted 130'],
@@ -185,19 +185,19 @@ describe('somebody else starts the stack while the prerequisites are awaited', (
       comes: bringsUp('5s').filter(line => !line.includes('pcsd')),
     },
     {
-      title: 'at the moment when the gate is passed',
+      title: 'at the moment when the wait ends',
       needs: { a: event('met 3s') },
       onEvent: (told, { systemd }) => told.type === 'gate-passed' && systemd.administrator.start('corosync.service'),
       comes: bringsUp('3s'),
     },
     {
-      title: 'while corosync waits for its next try',
+      title: 'while corosync waits for its next attempt',
       daemons: { corosync: { starts: [{ takes: 100, ends: { exitStatus: 8 } }, { takes: 300 }] } },
       happens: { '1s': admin('start', 'corosync') },
       comes: ['0s start corosync', '2.1s reset corosync', '2.1s start pacemaker', '2.1s start pcsd', '4.1s ready 0'],
     },
     {
-      title: 'one that was met and one that was not are told as such',
+      title: 'one that was met and one that was not are reported as such',
       needs: { a: event('met 1s'), b: event('lost') },
       happens: { '3s': admin('start', 'corosync') },
       comes: ['3.3s start pacemaker', '3.3s start pcsd', '5.3s degraded 0'],

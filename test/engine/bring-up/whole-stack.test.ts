@@ -35,7 +35,7 @@ describe('a stack that does not become ready is stopped in reverse and started a
       tells: ['service-stopped pacemaker 10.3s', 'service-stopped corosync 10.3s', 'stack-retry 10.3s'],
     },
     {
-      title: 'and what was lost meanwhile is waited for, told as such, and may be late',
+      title: 'and what was lost meanwhile is waited for, reported as such, and may be late',
       ...joinsAtLast,
       needs: { data: event('met, lost 5s') },
       deadline: '1min',
@@ -270,7 +270,7 @@ describe('onFailure', () => {
   });
 });
 
-test('an order to stop while it is being stopped waits till corosync is down too', async () => {
+test('a stop request while it is being stopped waits until corosync is down too', async () => {
   const { story, result } = await play({
     title: '',
     ...neverJoins,

@@ -8,7 +8,7 @@ function stopWithRecord() {
   return { stop, told, causeInEffect };
 }
 
-describe('the order to stop', () => {
+describe('the stop request', () => {
   test('takes effect at once, with its cause as the reason', () => {
     const { stop, told, causeInEffect } = stopWithRecord();
     stop.request('SIGTERM');
@@ -18,7 +18,7 @@ describe('the order to stop', () => {
     expect(stop.shutdown.aborted).toBe(false);
   });
 
-  test('the first cause wins, and is told once; a shutdown is known as one all the same', () => {
+  test('the first cause wins, and is reported once; a shutdown is known as one all the same', () => {
     const { stop, told, causeInEffect } = stopWithRecord();
     stop.request('SIGINT');
     stop.request('SIGTERM');

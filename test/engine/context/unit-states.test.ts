@@ -5,7 +5,7 @@ import type { UnitState } from '../../../src/systemd/systemd.ts';
 import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { plainUnit } from '../../support/unit-details.ts';
 
-test('a unit is followed only once systemd has told its state', async () => {
+test('a unit is followed only once systemd has reported its state', async () => {
   const clock = createVirtualClock();
   const watch = (_: string, tell: (state: UnitState) => void) => {
     clock.schedule(500, () => tell({ ...plainUnit('a.service'), activeState: 'active' }));

@@ -4,7 +4,7 @@ import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 
 const stopped = new Error('stopped');
 
-describe('a loop that sleeps till something changes', () => {
+describe('a loop that sleeps until something changes', () => {
   function sleeper() {
     const clock = createVirtualClock();
     const wakeup = new Wakeup();
@@ -47,7 +47,7 @@ describe('a loop that sleeps till something changes', () => {
     expect(await clock.run(next(300))).toBe(100);
   });
 
-  test('a time that has passed is now', async () => {
+  test('wakes at once if its time has passed', async () => {
     const { clock, next } = sleeper();
     await clock.advance(500);
     expect(await clock.run(next(300))).toBe(500);

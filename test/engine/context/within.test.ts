@@ -29,7 +29,7 @@ describe('a promise within a limit', () => {
     expect(clock.pending()).toBe(0);
   });
 
-  test('its failure after the limit is nobody’s business', async () => {
+  test('a rejection after the limit is ignored', async () => {
     const clock = createVirtualClock();
     const signal = new AbortController().signal;
     const fails = clock.sleep(500, signal).then(() => Promise.reject(stopped));

@@ -37,7 +37,7 @@ async function diagnose(failing: Failing, { log = '', toolsHang = false } = {}) 
 }
 
 describe('a diagnosis is made', () => {
-  it('when a service does not start: the cause has the word on what to do, and only it', async () => {
+  it('when a service does not start, and the remedy of the cause replaces the advice', async () => {
     const { result, report, types } = await diagnose(failingCorosync, { log: authkey });
     expect(result).toMatchObject({ outcome: 'failed', exitCode: 1 });
     expect(result.reason).toMatch(/^corosync\.service did not start, because it exited with an error \(status 8\)/);
@@ -79,7 +79,7 @@ describe('a diagnosis is made', () => {
       { stack: { requireQuorum: true }, cluster: { quorate: false, waitForAll: true } },
       'waiting-for-peers',
     ],
-  ])('by why the last look found it not ready: %s', async (_, failing, cause) => {
+  ])('from the reason of the last readiness check: %s', async (_, failing, cause) => {
     const { report } = await diagnose(failing);
     expect(report?.diagnosis?.cause?.code).toBe(cause);
   });
@@ -137,7 +137,7 @@ describe('no diagnosis is made', () => {
   });
 });
 
-it('an order to stop ends it, and changes nothing of how the run ends', async () => {
+it('a stop request ends it, and changes nothing of how the run ends', async () => {
   const { result, types } = await diagnose(
     { ...failingCorosync, happens: { '1s': world => world.signal('SIGTERM') } },
     { toolsHang: true },

@@ -138,7 +138,7 @@ describe('the bus goes away', () => {
       tells: ['service-failed corosync 35s', 'service-failed pcsd 85s'],
     },
     {
-      title: 'while corosync starts, for longer than systemd is left in peace',
+      title: 'while corosync starts, for longer than the interval of the pings to systemd',
       happens: { '0.1s': loseBus, '20s': restoreBus },
       comes: ['0s start corosync', '20s start pacemaker', '20s start pcsd', '22s ready 0'],
     },
@@ -148,7 +148,7 @@ describe('the bus goes away', () => {
       comes: ['0s start corosync', '45s start pacemaker', '45s start pcsd', '47s ready 0'],
     },
     {
-      title: 'an order to stop while it is away',
+      title: 'a stop request while it is away',
       needs: { a: event('met 5s') },
       happens: { '3s': loseBus, '4s': world => world.signal('SIGTERM') },
       comes: ['4.25s interrupted 143'],

@@ -7,7 +7,7 @@ import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { plainUnit } from '../../support/unit-details.ts';
 import { contextOf, silentStates } from '../support/context.ts';
 
-test('a target that was asked for counts as queued before systemd has told of its job, until the job has ended', async () => {
+test('a target that was asked for counts as queued before systemd has announced its job, until the job has ended', async () => {
   const target = 'resource-agents-deps.target';
   const { promise: ended, resolve: end } = Promise.withResolvers<JobEnd>();
   // These states never show the job, because its signal is still on its way.

@@ -25,7 +25,7 @@ describe('hold', () => {
   test.each([
     ['after a reset', true],
     ['in the same boot, or after a soft-reboot: no boot id is asked', false],
-  ])('one that was not is held %s, at every look, and after any orderly reboot', (_, reset) => {
+  ])('a crashed node is held %s, at every check, and after any orderly reboot', (_, reset) => {
     const node = history(hold);
     node.ask();
     node.stackStarts().ends();
@@ -43,7 +43,7 @@ describe('hold', () => {
     expect(node.ask()).toBe('waits');
   });
 
-  test('released, it starts, also when it is reset before the stack has started; the next crash holds it again', () => {
+  test('a release survives a reset before the start, but not the next crash', () => {
     const node = history(hold);
     crash(node);
     expect(node.ask()).toBe('held');
@@ -54,7 +54,7 @@ describe('hold', () => {
     expect(node.ask()).toBe('held');
   });
 
-  test('released once, it starts in this boot, however often it is tried, and in no other', () => {
+  test('release --once applies to all runs of this boot, and to no other boot', () => {
     const node = history(hold);
     crash(node);
     node.ask();
@@ -65,7 +65,7 @@ describe('hold', () => {
     expect(node.ask()).toBe('held');
   });
 
-  test('released once does not outlive the start of the stack, also in that boot', () => {
+  test('release --once ends when the stack starts', () => {
     const node = history(hold);
     crash(node);
     node.ask();
@@ -75,7 +75,7 @@ describe('hold', () => {
     expect(node.ask()).toBe('held');
   });
 
-  test('started past the guard, and stopped in order, it is free again', () => {
+  test('a start by hand and an orderly stop end the hold', () => {
     const node = history(hold);
     crash(node);
     expect(node.ask()).toBe('held');
@@ -83,7 +83,7 @@ describe('hold', () => {
     expect(node.ask()).toBe('waits');
   });
 
-  test('no clock has a say', () => {
+  test('the hold does not depend on the clock', () => {
     for (const jump of [-100 * 365 * 24 * hour, 100 * 365 * 24 * hour]) {
       const node = history(hold);
       crash(node);
@@ -93,7 +93,7 @@ describe('hold', () => {
 });
 
 describe('start', () => {
-  test('crashes hold nothing, however many', () => {
+  test('no number of crashes holds the node', () => {
     const node = history(start);
     for (let i = 0; i < 300; i += 1) expect(crash(node)).toBe('waits');
     expect(node.record.unclean.length).toBeLessThan(102);
@@ -101,7 +101,7 @@ describe('start', () => {
 });
 
 describe('maxUncleanBoots', () => {
-  test('so many unclean boots start, the next one is held', () => {
+  test('the node starts up to the limit of unclean boots, and is held at the next', () => {
     const node = history(most(3));
     const said = Array.from({ length: 6 }, () => crash(node));
     expect(said).toEqual(['waits', 'waits', 'waits', 'waits', 'held', 'held']);
@@ -127,7 +127,7 @@ describe('maxUncleanBoots', () => {
     expect(node.record.unclean).toHaveLength(1);
   });
 
-  test('one unclean end counts once, however often it is looked at and rebooted in order', () => {
+  test('one unclean end counts once, however often it is checked and rebooted in order', () => {
     const node = history(most(1));
     crash(node);
     for (let i = 0; i < 5; i += 1) {
@@ -155,7 +155,7 @@ describe('maxUncleanBoots', () => {
     expect(node.ask()).toBe('held');
   });
 
-  test('held, it stays so until released, also when the ends have grown old, and not when the file says no more', () => {
+  test('a hold outlasts the age limit of its crashes, and ends with a release or without the setting', () => {
     const node = history(most(1, hour));
     crash(node);
     crash(node);
@@ -179,7 +179,7 @@ describe('maxUncleanBoots', () => {
     }
   });
 
-  test('with hold, each crash is held, and too many ask for more than one word', () => {
+  test('with hold, each crash holds the node, and too many need a full release', () => {
     const node = history({ ...hold, maxUncleanBoots: 5 });
     crash(node);
     expect(node.ask()).toBe('held');
@@ -211,7 +211,7 @@ describe('within', () => {
     expect(node.ask()).toBe('held');
   });
 
-  test('a time that is none counts', () => {
+  test('an unparsable crash time counts towards the limit', () => {
     const node = history(most(1, hour));
     crash(node);
     const damaged = {

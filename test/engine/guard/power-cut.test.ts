@@ -55,7 +55,7 @@ describe('the power goes while muster writes its record', () => {
     for (const content of [...during, ...after]) expect(recordIn(content), JSON.stringify(content)).toBeDefined();
   });
 
-  test('once it said that it waits, the reset is counted, whatever the disk forgot', async () => {
+  test('a reset counts once the wait is recorded, even if unsynced writes are lost', async () => {
     const { after } = await allCuts(clean, guard => guard.enter());
     for (const content of after) {
       const { guard, folder } = guardOn(content, 'boot-3');
@@ -73,7 +73,7 @@ describe('the power goes while muster writes its record', () => {
     }
   });
 
-  test('a release is there once it was said, and before that the node is held or free, and never in doubt', async () => {
+  test('a confirmed release survives, and an interrupted one leaves a valid record', async () => {
     const { during, after } = await allCuts(crashed, guard => guard.release(false));
     for (const content of after) expect((await guardOn(content, 'boot-3').guard.look()).held).toBeUndefined();
     for (const content of during) expect((await guardOn(content, 'boot-3').guard.look()).trouble).toBeUndefined();

@@ -235,7 +235,7 @@ describe('whether a service that was active is down', () => {
     expect(hasFallen(down(change))).toBe(fallen);
   });
 
-  test('its fall is told with how long it lived', () => {
+  test('the message says how long it was up', () => {
     const unit = failed({ result: 'signal', mainExitCode: 2, mainExitStatus: 9 });
     expect(describeFall({ ...unit, activeEnterAt: 1000, activeExitAt: 2500 }).detail).toBe(
       'it was up for 1.5s, then it was killed (signal 9)',

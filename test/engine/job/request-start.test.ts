@@ -5,7 +5,7 @@ import { createVirtualClock } from '../../harnesses/simulation/clock.ts';
 import { createVirtualSystemd } from '../../harnesses/simulation/systemd.ts';
 import { contextOf } from '../support/context.ts';
 
-test('nothing is requested once the order to stop has taken effect, wherever the request comes from', async () => {
+test('nothing is requested once the stop request has taken effect, wherever the request comes from', async () => {
   const systemd = createVirtualSystemd(createVirtualClock(), [{ name: 'store.service' }]);
   const stop = new Stop();
   const context = contextOf({ stop, systemd });

@@ -39,7 +39,7 @@ describe('the bus goes away for 5 s', () => {
   });
 });
 
-describe('no order to stop leaves a corosync alone', () => {
+describe('no stop request leaves a corosync alone', () => {
   const fails: StartScript = { takes: 200, ends: { exitStatus: 1 } };
   // Once pacemaker has been requested nobody waits for how its start ends.
   const variants: [string, Partial<Schedule> & { readonly from?: number }][] = [

@@ -9,7 +9,7 @@ const afterSlow = { requires: ['corosync.service', 'slow.service'], after: ['cor
 const slow = { name: 'slow.service', starts: [{ takes: 5000 }] };
 const waiting = { a: event('lost') };
 
-describe('an order to stop while waiting ends the run at once, and nothing is started', () => {
+describe('a stop request while waiting ends the run at once, and nothing is started', () => {
   schedules([
     {
       title: 'SIGINT',
@@ -40,13 +40,13 @@ describe('an order to stop while waiting ends the run at once, and nothing is st
       comes: ['3s interrupted 143'],
     },
     {
-      title: 'in the middle of a look',
+      title: 'in the middle of a check',
       needs: { a: polled('silent') },
       happens: { '3s': signal('SIGINT') },
       comes: ['3s interrupted 130'],
     },
     {
-      title: 'in the middle of the look at the gate',
+      title: 'in the middle of the check before the start',
       needs: { a: polled('met, silent 3.9s'), b: event('met 5s') },
       happens: { '7s': signal('SIGINT') },
       comes: ['7s interrupted 130'],
@@ -67,7 +67,7 @@ describe('an order to stop while waiting ends the run at once, and nothing is st
       comes: ['3s interrupted 130'],
     },
     {
-      title: 'at the moment the gate is passed',
+      title: 'at the moment the wait ends',
       onEvent: (told, world) => told.type === 'gate-passed' && world.signal('SIGINT'),
       comes: ['0s interrupted 130'],
     },
@@ -96,7 +96,7 @@ describe('an order to stop while waiting ends the run at once, and nothing is st
   ]);
 });
 
-describe('an order to stop while corosync starts ends the run at once, and pacemaker follows corosync', () => {
+describe('a stop request while corosync starts ends the run at once, and pacemaker follows corosync', () => {
   const corosync = '0s start corosync';
   const both = [corosync, '0.1s start pacemaker'];
   schedules([
@@ -129,7 +129,7 @@ describe('an order to stop while corosync starts ends the run at once, and pacem
       comes: [corosync, '0.3s start pacemaker', '2s interrupted 130'],
     },
     {
-      title: 'corosync waits for its next try: nothing is on its way',
+      title: 'corosync waits for its next attempt: nothing is on its way',
       daemons: { corosync: { starts: [fails] } },
       happens: { '1s': signal('SIGINT') },
       comes: [corosync, '1s interrupted 130'],
@@ -168,7 +168,7 @@ describe('an order to stop while corosync starts ends the run at once, and pacem
   ]);
 });
 
-describe('an order to stop while a service of the site starts between corosync and pacemaker', () => {
+describe('a stop request while a service of the site starts between corosync and pacemaker', () => {
   const services = ['corosync.service', 'between.service', 'pacemaker.service'];
   const units = [{ name: 'between.service', starts: [{ takes: 2000 }] }];
   schedules([
@@ -195,7 +195,7 @@ describe('an order to stop while a service of the site starts between corosync a
   ]);
 });
 
-describe('an order to stop later', () => {
+describe('a stop request later', () => {
   const [corosync, pacemaker, pcsd] = ['0s start corosync', '0.3s start pacemaker', '0.3s start pcsd'];
   schedules([
     {
@@ -221,7 +221,7 @@ describe('an order to stop later', () => {
       comes: [corosync, pacemaker, pcsd, '2.1s interrupted 143'],
     },
     {
-      title: 'pacemaker fails and waits for its next try: corosync is stopped again',
+      title: 'pacemaker fails and waits for its next attempt: corosync is stopped again',
       daemons: { pacemaker: { type: 'notify', starts: [fails] } },
       happens: { '1s': signal('SIGINT') },
       comes: [corosync, pacemaker, '1s stop corosync', '1s interrupted 130'],

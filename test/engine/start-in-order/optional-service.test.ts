@@ -64,14 +64,14 @@ describe('a service that is not required', () => {
       ],
     },
     {
-      title: 'an order to stop waits for nothing: pacemaker is up by then',
+      title: 'a stop request waits for nothing: pacemaker is up by then',
       services: four,
       units: [{ name: qdevice, starts: [{ takes: 1000, ends: { exitStatus: 1 } }] }],
       happens: { '0.5s': ({ stop }) => stop?.request('SIGTERM') },
       comes: ['0s start corosync', '0.3s start pacemaker', '0.3s start corosync-qdevice', '0.5s interrupted 143'],
     },
     {
-      title: 'a required one after pacemaker fails the run, and the cluster is left up',
+      title: 'a required prerequisite after pacemaker fails the run, and the cluster is left up',
       services: ['corosync.service', 'pacemaker.service', { unit: 'app.service', attempts: 1 }, 'pcsd.service'],
       units: [{ name: 'app.service', starts: [{ takes: 100, ends: { exitStatus: 1 } }] }],
       comes: ['0s start corosync', '0.3s start pacemaker', '0.3s start app', '2.3s start pcsd', '4s failed 1'],

@@ -3,7 +3,7 @@ import { event } from '../support/needs.ts';
 import { schedules } from '../support/schedule.ts';
 import { onlyPcsd } from '../support/stories.ts';
 
-describe('what no further try can help is not tried again', () => {
+describe('a start is not retried if that cannot help', () => {
   const pacemakerOnly = ['0s start corosync', '0.3s start pacemaker'];
   schedules([
     {
@@ -137,7 +137,7 @@ describe('what no further try can help is not tried again', () => {
       says: /cancelled by someone else/,
     },
     {
-      title: 'what it conflicts with is being started: that is a decision',
+      title: 'somebody is starting a unit that conflicts with it',
       daemons: { pcsd: { conflicts: ['rival.service'] } },
       units: [{ name: 'rival.service', starts: [{ takes: 60_000 }] }],
       happens: { '0.1s': ({ systemd }) => systemd.administrator.start('rival.service') },
@@ -155,7 +155,7 @@ describe('what no further try can help is not tried again', () => {
       says: /^pacemaker\.service did not start, because it was cancelled by someone else/,
     },
     {
-      title: 'corosync went down before pacemaker could start: a further try would pull it in unseen',
+      title: 'corosync went down before pacemaker could start: a further attempt would pull it in unseen',
       daemons: {
         corosync: { starts: [{ takes: 300, dies: { after: 100, exitStatus: 8 } }] },
         pacemaker: { type: 'notify', starts: [{ takes: 500, ends: { exitStatus: 1 } }] },

@@ -108,7 +108,7 @@ describe('what would leave corosync alone is waited for before corosync', () => 
       comes: bringsUp('12s'),
     },
     {
-      title: 'the stop begins between the gate and corosync: the prerequisites have to hold again',
+      title: 'the stop begins between the end of the wait and corosync: the prerequisites have to hold again',
       needs: { a: event('met, lost 5s, met 12s') },
       daemons: { corosync: { requires: ['store.service'] } },
       units: [{ name: 'store.service', initially: 'active', stopTakes: 8000 }],
@@ -139,14 +139,14 @@ describe('the wait has an end', () => {
       says: /^pcsd\.service did not start, because other\.service still stops after 10s, /,
     },
     {
-      title: 'the order to stop, while a prerequisite that muster starts waits for its turn',
+      title: 'the stop request, while a prerequisite that muster starts waits for its turn',
       needs: { store: { ...stillStops, story: [] } },
       units: [{ name: 'store.service', initially: 'stopping', stopTakes: 7000 }],
       happens: { '3s': world => world.signal('SIGTERM') },
       comes: ['0s start store', '3s interrupted 143'],
     },
     {
-      title: 'the order to stop',
+      title: 'the stop request',
       daemons: needsRuby,
       units: [ruby(60_000)],
       happens: { '9s': world => world.signal('SIGTERM') },

@@ -23,14 +23,14 @@ describe('a start that failed is tried again, after ResetFailed', () => {
       tells: ['service-retry corosync 0.1s', 'service-retry corosync 2.2s', 'service-ready corosync 6.5s'],
     },
     {
-      title: 'once what was lost meanwhile holds again, and that is told',
+      title: 'once what was lost meanwhile holds again, and that is reported',
       needs: { a: event('met 1s, lost 2s, met 5s') },
       daemons: { corosync: { starts: [fails, works] } },
       comes: ['1s start corosync', '5s reset corosync', ...bringsUp('5s')],
       tells: ['prerequisite-lost a 3.1s', 'service-waiting corosync 3.1s', 'prerequisite-met a 5s'],
     },
     {
-      title: 'at once, when what was lost meanwhile is back by then, and nothing is told of it',
+      title: 'at once, when what was lost meanwhile is back by then, and nothing is reported of it',
       needs: { a: event('met 1s, lost 2s, met 2.5s') },
       daemons: { corosync: { starts: [fails, works] } },
       comes: ['1s start corosync', '3.1s reset corosync', ...bringsUp('3.1s')],
@@ -51,7 +51,7 @@ describe('a start that failed is tried again, after ResetFailed', () => {
       comes: ['1s start corosync', ...onlyPcsd('3.1s', 'broken 4')],
     },
     {
-      title: 'when an order to stop comes while a lost one is waited for again, never',
+      title: 'not after a stop request during the wait for a lost prerequisite',
       needs: { a: event('met 1s, lost 2s') },
       daemons: { corosync: { starts: [fails, works] } },
       happens: { '6s': world => world.signal('SIGTERM') },
@@ -184,7 +184,7 @@ describe('how long a start may take', () => {
       tells: ['service-observed pcsd 1.3s', 'service-starting pcsd 5.3s'],
     },
     {
-      title: 'a queued job is told after a second, with what it waits for',
+      title: 'a queued job is reported after a second, with what it waits for',
       daemons: {
         corosync: {
           requires: ['network-online.target', 'slow.service'],
@@ -211,7 +211,7 @@ describe('how long a start may take', () => {
       comes: ['0s start corosync', '0.3s start pacemaker', '0.3s start pcsd', '7s ready 0'],
     },
     {
-      title: 'so does that of pacemaker, and corosync stays up below it',
+      title: 'a queued job of pacemaker stays queued at the deadline, and corosync stays up',
       deadline: '30s',
       daemons: {
         pacemaker: { requires: ['corosync.service', 'slow.service'], after: ['corosync.service', 'slow.service'] },
@@ -220,7 +220,7 @@ describe('how long a start may take', () => {
       comes: ['0s start corosync', '0.3s start pacemaker', ...onlyPcsd('30.3s', 'late 124')],
     },
     {
-      title: 'and that of corosync, with pacemaker behind it',
+      title: 'the queued jobs of corosync and pacemaker both stay at the deadline',
       deadline: '30s',
       daemons: {
         corosync: { requires: ['slow.service'], after: ['slow.service'] },

@@ -205,11 +205,11 @@ describe('a run', () => {
     expect(whyIllegal(ended, { at: 9999, type: 'gate-passed' })).toBe('the run has ended');
   });
 
-  it('passes the gate once', () => {
+  it('ends its wait only once', () => {
     expect(defectsOf(eventsOf(after({ type: 'gate-passed' }, { type: 'gate-passed' })))).toHaveLength(1);
   });
 
-  it('keeps the first order to stop', () => {
+  it('keeps the first stop request', () => {
     const state = after(
       { type: 'stop-requested', cause: 'SIGTERM', deferred: true },
       { type: 'stop-requested', cause: 'shutdown', deferred: false },

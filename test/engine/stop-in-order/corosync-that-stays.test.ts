@@ -30,15 +30,15 @@ async function stoppedWith(pacemaker: readonly Partial<UnitState>[], ready: read
   return stopped;
 }
 
-test('it is stopped below a pacemaker that has failed', async () => {
+test('corosync is stopped if pacemaker has failed to start', async () => {
   expect(await stoppedWith([failed])).toEqual(['corosync.service']);
 });
 
-test('it stays below one that has worked: systemd starts that again, and it may have left resources', async () => {
+test('corosync stays if pacemaker has worked before, because resources may still run', async () => {
   expect(await stoppedWith([failed], ['pacemaker.service'])).toEqual([]);
 });
 
-test('it stays below one that systemd starts once more, until that has failed, too', async () => {
+test('corosync stays until the automatic restart of pacemaker has failed too', async () => {
   expect(await stoppedWith([startsAgain, { activeState: 'active' }])).toEqual([]);
   expect(await stoppedWith([startsAgain, failed])).toEqual(['corosync.service']);
 });

@@ -52,7 +52,7 @@ test('a pacemaker that failed and is gone is down', async () => {
   expect(machine.requests()).toEqual(['stop corosync']);
 });
 
-test('a pcsd that systemd had to kill holds up only its own stop, and is told', async () => {
+test('a pcsd that systemd had to kill holds up only its own stop, and is reported', async () => {
   const machine = node({ daemons: { ...running.daemons, pcsd: { ...up, stopFails: 'timeout' } } });
   const { code, err } = await machine.run('down');
   expect([code, machine.requests()]).toEqual([0, ['stop pcsd', 'stop pacemaker', 'stop corosync']]);

@@ -17,7 +17,7 @@ describe('a pacemaker that systemd starts again by itself', () => {
 describe('a lone corosync that does not stop', () => {
   schedules([
     {
-      title: 'is left after its own TimeoutStopSec= and a little more, and that is told',
+      title: 'is left after its own TimeoutStopSec= and a little more, and that is reported',
       daemons: {
         corosync: { starts: [{ takes: 300 }], stopTakes: 400_000, timeoutStop: 90_000 },
         pacemaker: { starts: [{ dies: { after: 1000, exitStatus: 69 } }] },
@@ -63,7 +63,7 @@ describe('a corosync that goes down after it was ready', () => {
   const started = ['0s start corosync', '0.3s start pacemaker', '0.3s start pcsd'];
   schedules([
     {
-      title: 'while pacemaker joins: that is told of pacemaker, and nobody waits for its readyTimeout',
+      title: 'while pacemaker joins: that is reported of pacemaker, and nobody waits for its readyTimeout',
       daemons: dies(1000),
       comes: [...started, '2s failed 1'],
       says: /^corosync\.service does not work, because it was up for 1s/,
@@ -71,7 +71,7 @@ describe('a corosync that goes down after it was ready', () => {
       tells: ['service-ready corosync 0.3s', 'service-observed pacemaker 1.3s', 'service-failed corosync 2s'],
     },
     {
-      title: 'after pacemaker was ready, too: pacemaker works no more, and that is told as well',
+      title: 'after pacemaker was ready, too: pacemaker works no more, and that is reported as well',
       daemons: { ...dies(3000), pcsd: { starts: [{ takes: 4000 }] } },
       comes: [...started, '4.3s failed 1'],
       says: /^corosync\.service does not work/,
@@ -96,7 +96,7 @@ describe('a failure behind pacemaker', () => {
 describe('a pacemaker that was found without its corosync', () => {
   schedules([
     {
-      title: 'is told as found active, and left alone',
+      title: 'is reported as found active, and left alone',
       daemons: { pacemaker: { initially: 'active' }, pcsd: { initially: 'active' } },
       comes: ['0s failed 1'],
       says: /^corosync\.service does not work, because it is inactive although pacemaker\.service is active/,

@@ -1,4 +1,4 @@
-/** Orders to stop, as `happens` of a schedule. */
+/** Stop requests, as `happens` of a schedule. */
 import type { StopCause } from '../../../src/engine/event.ts';
 import type { World } from './world.ts';
 

@@ -43,9 +43,9 @@ export interface Schedule {
   readonly dryRun?: boolean;
   /** Default: by hand, with an `attempt` at boot. */
   readonly trigger?: Trigger;
-  /** Of muster.service: which attempt it is. */
+  /** The number of this invocation of muster.service. */
   readonly attempt?: number;
-  /** How long the earlier attempts have taken. */
+  /** How long the earlier invocations have taken. */
   readonly tried?: string;
   /** What happens before muster runs. */
   readonly earlier?: (world: World) => Promise<void>;

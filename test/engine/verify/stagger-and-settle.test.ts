@@ -39,7 +39,7 @@ describe('stagger', () => {
       comes: ['0s ready 0'],
     },
     {
-      title: 'an order to stop ends it at once',
+      title: 'a stop request ends it at once',
       stack: { stagger: 4000 },
       happens: { '1s': world => world.signal('SIGTERM') },
       comes: ['1s interrupted 143'],
@@ -63,7 +63,7 @@ describe('settle: ready has to last', () => {
       says: /^corosync\.service does not work, because it was up for/,
     },
     {
-      title: 'a moment of weakness at its end is none, such as the election of another DC',
+      title: 'a brief failed check at its end, as in the election of a DC, is no failure',
       stack: { settle: 30_000 },
       happens: {
         '32s': ({ cluster }) => void (cluster.joins = Infinity),
@@ -72,7 +72,7 @@ describe('settle: ready has to last', () => {
       comes: [...firstStart, '35.3s ready 0'],
     },
     {
-      title: 'so is a node that is not online any more at its end',
+      title: 'a node that is no longer online at its end fails the run',
       stack: { settle: 30_000 },
       happens: { '20s': ({ cluster }) => void (cluster.joins = Infinity) },
       comes: [...firstStart, '42.3s failed 1'],

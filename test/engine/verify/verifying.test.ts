@@ -19,7 +19,7 @@ describe('ready is more than active', () => {
       tells: ['service-active pacemaker 0.3s', 'service-ready pacemaker 21.3s'],
     },
     {
-      title: 'all services are looked at at the same time',
+      title: 'all services are checked at the same time',
       cluster: { joins: 21_000 },
       comes: [...starts, '21.3s ready 0'],
       tells: ['service-ready corosync 0.3s', 'service-ready pcsd 2s', 'service-ready pacemaker 21.3s'],
@@ -126,7 +126,7 @@ describe('ready is more than active', () => {
   ]);
 });
 
-test('a corosync that is up, but not quorate, takes nothing from a pacemaker that works', async () => {
+test('a corosync without quorum does not make a working pacemaker count as failed', async () => {
   const { state } = await play({
     title: '',
     stack: { requireQuorum: true },
@@ -237,7 +237,7 @@ describe('ready: of a service', () => {
   const story = ['0s start corosync', '0.3s start pacemaker', '0.3s start app'];
   schedules([
     {
-      title: 'it comes to be true',
+      title: 'the service is ready once its condition is met',
       services: app('met'),
       units,
       happens: { '5s': ({ host }) => host.files.put('/needs/app') },
@@ -255,7 +255,7 @@ describe('ready: of a service', () => {
       tells: ['service-ready app 3.65s'],
     },
     {
-      title: 'it does not',
+      title: 'the service fails if its condition is not met in time',
       services: app('met'),
       units,
       onEvent: (told, { host }) => told.type === 'run-started' && host.files.remove('/needs/app'),
@@ -263,7 +263,7 @@ describe('ready: of a service', () => {
       says: /^app\.service does not work, because it was not ready within 20s: \/needs\/app does not exist$/,
     },
     {
-      title: 'it never can',
+      title: 'the service fails if its condition is broken',
       services: [
         'corosync.service',
         'pacemaker.service',
@@ -289,7 +289,7 @@ describe('what the cluster says of itself goes into the report', () => {
   });
 });
 
-test('a corosync that is stopped for want of a pacemaker is not told as failed by a look that goes on', async () => {
+test('a check in progress does not report a lone corosync as failed while muster stops it', async () => {
   const { told } = await play({
     title: '',
     stack: { requireQuorum: true },

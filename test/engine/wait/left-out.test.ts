@@ -111,7 +111,7 @@ describe('muster skip', () => {
       tells: ['prerequisite-watched data 5s'],
     },
     {
-      title: 'comes too late once the gate has been passed: the run is ready',
+      title: 'comes too late once the wait has ended: the run is ready',
       needs: { san: event('met 2s') },
       happens: { '2.1s': skip('san') },
       comes: ['2s start corosync', '2.3s start pacemaker', '2.3s start pcsd', '4.3s ready 0'],

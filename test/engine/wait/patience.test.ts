@@ -6,10 +6,10 @@ import { bringsUp, onlyPcsd } from '../support/stories.ts';
 
 const byItself = /; muster\.service keeps trying by itself until it works$/;
 
-describe('a required one that is broken at boot', () => {
+describe('a required prerequisite that is broken at boot', () => {
   schedules([
     {
-      title: 'ends the first attempt at once, to be begun again',
+      title: 'ends the first invocation at once, so that systemd restarts muster',
       attempt: 1,
       needs: { a: unit('broken') },
       comes: onlyPcsd('0s', 'broken 124'),
@@ -17,7 +17,7 @@ describe('a required one that is broken at boot', () => {
       advises: byItself,
     },
     {
-      title: 'is waited for in a later attempt, which begins the start as soon as it is mended',
+      title: 'is waited for in a later invocation, which starts the cluster once it is repaired',
       attempt: 2,
       needs: { a: unit('broken, met 40s') },
       deadline: '60s',
@@ -25,7 +25,7 @@ describe('a required one that is broken at boot', () => {
       neverTells: ['prerequisite-broken'],
     },
     {
-      title: 'is late at the deadline of a later attempt',
+      title: 'is late at the deadline of a later invocation',
       attempt: 3,
       needs: { a: unit('broken') },
       deadline: '600s',
@@ -42,17 +42,17 @@ describe('a required one that is broken at boot', () => {
   ]);
 });
 
-describe('the timeout of a required one', () => {
+describe('the timeout of a required prerequisite', () => {
   schedules([
     {
-      title: 'ends the first attempt',
+      title: 'ends the first invocation',
       attempt: 1,
       needs: { a: event('met 30s', { timeout: '5s' }) },
       deadline: '60s',
       comes: onlyPcsd('5s', 'late 124'),
     },
     {
-      title: 'ends no later one, which holds nothing up',
+      title: 'does not end a later invocation, which no longer delays the boot',
       attempt: 2,
       needs: { a: event('met 30s', { timeout: '5s' }) },
       deadline: '60s',
@@ -64,12 +64,12 @@ describe('the timeout of a required one', () => {
 describe('a deadline of seconds', () => {
   const needs = { a: event('met 30s') };
   schedules([
-    { title: 'ends the first attempt', attempt: 1, needs, deadline: '2s', comes: onlyPcsd('2s', 'late 124') },
-    { title: 'is a minute in later ones', attempt: 2, needs, deadline: '2s', comes: bringsUp('30s') },
+    { title: 'ends the first invocation', attempt: 1, needs, deadline: '2s', comes: onlyPcsd('2s', 'late 124') },
+    { title: 'is extended in later invocations', attempt: 2, needs, deadline: '2s', comes: bringsUp('30s') },
   ]);
 });
 
-describe('what no mending of a prerequisite brings up ends a later attempt for good', () => {
+describe('a failure that no prerequisite causes ends the restarts of muster.service', () => {
   schedules([
     {
       title: 'a masked daemon',
@@ -97,7 +97,7 @@ describe('what no mending of a prerequisite brings up ends a later attempt for g
   ]);
 });
 
-describe('a later attempt that joins what an earlier one has asked for', () => {
+describe('a later invocation that finds the start jobs of an earlier one', () => {
   const starting = { initially: 'starting', starts: [{ takes: 1000 }] } as const;
   schedules([
     {

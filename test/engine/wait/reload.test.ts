@@ -38,7 +38,7 @@ describe('a file that is read again while the run waits', () => {
       tells: ['prerequisite-watched data 0s', 'config-reloaded 5s', 'prerequisite-watched more 5s'],
     },
     {
-      title: 'with another kind of the same name: it is looked at anew, its timeout too',
+      title: 'with another kind of the same name: it is checked anew, its timeout too',
       needs: { san: polled('lost', { timeout: '8s' }) },
       happens: { '5s': reload({ san: event('lost', { timeout: '8s' }) }), '12s': put('san') },
       comes: started(12),
@@ -73,7 +73,7 @@ describe('a file that is read again while the run waits', () => {
       neverTells: ['config-reloaded'],
     },
     {
-      title: 'that is invalid, then mended',
+      title: 'that is invalid, then repaired',
       needs: { data, san: event('lost') },
       happens: { '5s': invalid, '6s': reload({ data }) },
       comes: started(9),
@@ -108,7 +108,7 @@ describe('a file that is read again while the run waits', () => {
       neverTells: ['config-reloaded', 'prerequisite-skipped'],
     },
     {
-      title: 'after the gate comes too late',
+      title: 'after the end of the wait comes too late',
       needs: { data: event('met 2s') },
       happens: { '2.1s': reload({ data: event('met 2s'), more: event('lost') }) },
       comes: started(2),
@@ -116,7 +116,7 @@ describe('a file that is read again while the run waits', () => {
       neverTells: ['config-reloaded'],
     },
     {
-      title: 'in the moment in which the last one is met counts before the gate',
+      title: 'in the moment in which the last one is met counts before the end of the wait',
       needs: { data: event('met 2s') },
       onEvent: ({ type }, world) =>
         type === 'prerequisite-met' && reload({ data: event('met 2s'), more: event('lost') })(world),
@@ -124,7 +124,7 @@ describe('a file that is read again while the run waits', () => {
       comes: started(6),
     },
     {
-      title: 'in the very moment of the gate comes too late',
+      title: 'in the very moment of the end of the wait comes too late',
       needs: { data: event('met 2s') },
       onEvent: ({ type }, world) =>
         type === 'gate-passed' && reload({ data: event('met 2s'), more: event('lost') })(world),
@@ -141,7 +141,7 @@ describe('a file that is read again while the run waits', () => {
     },
   ]);
 
-  test('is told with what changed, and the report follows', async () => {
+  test('is reported with what changed, and the report follows', async () => {
     const events: RunEvent[] = [];
     const { state } = await play({
       title: '',

@@ -61,7 +61,7 @@ describe('what only services behind pacemaker require', () => {
       tells: ['prerequisite-lost a 3s', 'prerequisite-met b 5s', 'prerequisite-met a 9s'],
     },
     {
-      title: 'is looked at again when the last look is old, which may deny',
+      title: 'is checked again if the last check is stale, and may then be unmet',
       needs: { a: polled('met, silent 3.9s, met 12s'), b: event('met 5s') },
       units: [app],
       services: withApp('a', 'b'),
@@ -87,7 +87,7 @@ describe('what only services behind pacemaker require', () => {
       comes: [...cluster(0), '6s start app', '6.1s start second', '9.2s ready 0'],
     },
     {
-      title: 'is told of as skipped when the service was up already',
+      title: 'is reported as skipped when the service was up already',
       needs: { data: event('lost') },
       services: ['corosync.service', 'pacemaker.service', { unit: 'pcsd.service', requires: ['data'] }],
       daemons: { pcsd: { initially: 'active' } },
@@ -166,7 +166,7 @@ describe('what a service requires does not come', () => {
       tells: ['service-ready pacemaker 10.3s', 'prerequisite-late data 18.3s', 'service-skipped app 18.3s'],
     },
     {
-      title: 'a timeout runs from the first look, as always',
+      title: 'a timeout runs from the first check, as always',
       needs: { data: event('lost', { timeout: '4s' }) },
       units: [app],
       services: withApp('data'),
@@ -232,7 +232,7 @@ describe('what a service requires does not come', () => {
       comes: onlyPcsd('5s', 'late 124'),
     },
     {
-      title: 'pacemaker falls while a service waits: the wait ends, and that is what is told',
+      title: 'pacemaker goes down while a service waits, which ends the wait and is reported',
       needs: { data: event('lost') },
       units: [app],
       services: withApp('data'),
@@ -241,7 +241,7 @@ describe('what a service requires does not come', () => {
       says: /^pacemaker\.service does not work, because it was up for/,
     },
     {
-      title: 'an order to stop ends the wait and leaves the cluster as it is',
+      title: 'a stop request ends the wait and leaves the cluster as it is',
       needs: { data: event('lost') },
       units: [app],
       services: withApp('data'),
@@ -256,7 +256,7 @@ describe('a stack that was found up', () => {
   const up = { initially: 'active' } as const;
   schedules([
     {
-      title: 'what is down is waited for as its service requires; the rest is only looked at',
+      title: 'what is down is waited for as its service requires; the rest is only checked',
       needs: { a: event('lost'), data: event('met 3s') },
       daemons: { corosync: up, pacemaker: up },
       units: [app],

@@ -4,7 +4,7 @@ import { event, polled, unit } from '../support/needs.ts';
 import { schedules } from '../support/schedule.ts';
 import { bringsUp, onlyPcsd } from '../support/stories.ts';
 
-describe('a required one in time, or the run is late', () => {
+describe('a required prerequisite that is not met in time makes the run late', () => {
   schedules([
     {
       title: 'the deadline of all',
@@ -68,7 +68,7 @@ describe('a required one in time, or the run is late', () => {
       comes: onlyPcsd('25s', 'late 124'),
     },
     {
-      title: 'one that cannot be looked at is late, and says why',
+      title: 'one that cannot be checked is late, and says why',
       needs: { a: event('unknown') },
       deadline: '5s',
       comes: onlyPcsd('5s', 'late 124'),
@@ -80,18 +80,18 @@ describe('a required one in time, or the run is late', () => {
 const fails: StartScript = { takes: 100, ends: { exitStatus: 8 } };
 const works: StartScript = { takes: 300 };
 
-describe('an optional one is waited for, but does not hold up for good', () => {
+describe('an optional prerequisite is waited for, but does not hold up for good', () => {
   schedules([
     {
       title:
-        'too late for the first attempt of corosync, and there for the second: the run is ready, and it is told as met',
+        'too late for the first attempt of corosync, and there for the second: the run is ready, and it is reported as met',
       needs: { a: event('met 3s', { required: false, timeout: '1s' }) },
       daemons: { corosync: { starts: [{ ...fails, takes: 5000 }, works] } },
       comes: ['1s start corosync', '8s reset corosync', ...bringsUp('8s')],
       tells: ['prerequisite-late a 1s', 'prerequisite-met a 8s'],
     },
     {
-      title: 'lost before the second attempt of corosync: that does not wait for it, and it is told as lost',
+      title: 'lost before the second attempt of corosync: that does not wait for it, and it is reported as lost',
       needs: { a: event('met 1s, lost 2s', { required: false }) },
       daemons: { corosync: { starts: [fails, works] } },
       comes: ['1s start corosync', '3.1s reset corosync', ...bringsUp('3.1s', 'degraded')],
@@ -132,14 +132,14 @@ describe('an optional one is waited for, but does not hold up for good', () => {
       comes: bringsUp('20s', 'degraded'),
     },
     {
-      title: 'a required one that is late ends the run all the same',
+      title: 'a required prerequisite that is late ends the run all the same',
       needs: { a: event('lost', { required: false }), b: event('lost', { timeout: '4s' }) },
       comes: onlyPcsd('4s', 'late 124'),
     },
   ]);
 });
 
-describe('a required one that is broken ends the run at once', () => {
+describe('a required prerequisite that is broken ends the run at once', () => {
   schedules([
     {
       title: 'masked',
@@ -203,7 +203,7 @@ describe('onUnmet: all waits for the rest, to report them all', () => {
       says: /^2 prerequisites were not met/,
     },
     {
-      title: 'broken weighs more than late',
+      title: 'the outcome is broken if one is broken and another is late',
       onUnmet: 'all',
       needs: { a: event('lost', { timeout: '3s' }), b: unit('met, broken 5s'), c: event('met 7s') },
       comes: onlyPcsd('7s', 'broken 4'),
@@ -217,7 +217,7 @@ describe('onUnmet: all waits for the rest, to report them all', () => {
       comes: onlyPcsd('10s', 'broken 4'),
     },
     {
-      title: 'what is broken is mended meanwhile',
+      title: 'what is broken is repaired meanwhile',
       onUnmet: 'all',
       needs: { a: unit('broken, met 3s'), b: event('met 5s') },
       comes: bringsUp('5s'),
@@ -241,7 +241,7 @@ describe('onUnmet: all waits for the rest, to report them all', () => {
       comes: onlyPcsd('2s', 'broken 4'),
     },
     {
-      title: 'an optional one is waited for as well',
+      title: 'an optional prerequisite is waited for as well',
       onUnmet: 'all',
       needs: { a: unit('masked'), b: event('lost', { required: false, timeout: '4s' }) },
       comes: onlyPcsd('4s', 'broken 4'),

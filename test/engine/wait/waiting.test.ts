@@ -9,7 +9,7 @@ describe('the services are requested at the moment when all prerequisites hold',
     { title: 'all are met from the beginning', needs: { a: event('met'), b: unit('met') }, comes: bringsUp('0s') },
     { title: 'a path appears', needs: { a: event('met 3s') }, comes: bringsUp('3s') },
     { title: 'a unit becomes active', needs: { a: unit('met 3s') }, comes: bringsUp('3s') },
-    { title: 'a port opens: seen by the next look', needs: { a: polled('met 3.2s') }, comes: bringsUp('3.5s') },
+    { title: 'a port opens: seen by the next check', needs: { a: polled('met 3.2s') }, comes: bringsUp('3.5s') },
     {
       title: 'the last of several counts',
       needs: { a: event('met 1s'), b: unit('met 7s'), c: polled('met 4s') },
@@ -17,7 +17,7 @@ describe('the services are requested at the moment when all prerequisites hold',
       tells: ['prerequisite-met a 1s', 'prerequisite-met c 4s', 'prerequisite-met b 7s', 'gate-passed 7s'],
     },
     {
-      title: 'one that could not be looked at is waited for, not given up',
+      title: 'one that could not be checked is waited for, not given up',
       needs: { a: event('unknown, met 4s') },
       comes: bringsUp('4s'),
     },
@@ -56,34 +56,34 @@ describe('they must all hold at the same moment', () => {
       comes: bringsUp('9s'),
     },
     {
-      title: 'a look that has become unknown does not count as met',
+      title: 'a check that has become unknown does not count as met',
       needs: { a: event('met 1s, unknown 2s, met 6s'), b: event('met 3s') },
       comes: bringsUp('6s'),
     },
     {
-      title: 'a port closes again: seen by its own looks',
+      title: 'a port closes again: seen by its own checks',
       needs: { a: polled('met, lost 3s, met 9s'), b: event('met 5s') },
       comes: bringsUp('9s'),
     },
     {
-      title: 'an old look is repeated at the gate, and confirms',
+      title: 'a stale check is repeated before the start, and passes',
       needs: { a: polled('met, silent 3.9s, met 4.5s'), b: event('met 5s') },
       comes: bringsUp('5s'),
       neverTells: ['prerequisite-lost'],
     },
     {
-      title: 'an old look is repeated at the gate, and denies',
+      title: 'a stale check is repeated before the start, and fails',
       needs: { a: polled('met, silent 3.9s, met 12s'), b: event('met 5s') },
       comes: bringsUp('15s'),
       tells: ['prerequisite-met b 5s', 'prerequisite-lost a 10s', 'prerequisite-met a 15s'],
     },
     {
-      title: 'a look within its interval is not repeated',
+      title: 'a check within its interval is not repeated',
       needs: { a: polled('met, lost 4.1s', { every: '10s' }), b: event('met 5s') },
       comes: bringsUp('5s'),
     },
     {
-      title: 'another is lost while an old look is repeated',
+      title: 'another is lost while an old check is repeated',
       needs: {
         a: polled('met, silent 3.9s, met 4.5s'),
         b: event('met 5s'),
@@ -95,7 +95,7 @@ describe('they must all hold at the same moment', () => {
   ]);
 });
 
-describe('a combination is as old as the oldest look that it rests on', () => {
+describe('a combination is as old as the oldest check that it rests on', () => {
   const together = (kind: 'all' | 'any', need: Need, other: Need, otherName: string): Need => ({
     ...need,
     spec: name => ({ kind, settings: { parts: [need.spec(name), other.spec(otherName)] } }),
@@ -103,12 +103,12 @@ describe('a combination is as old as the oldest look that it rests on', () => {
   const b = event('met 5s');
   schedules([
     {
-      title: 'an event of another part does not make an old look young: it is repeated at the gate, and denies',
+      title: 'an event of another part does not refresh a stale check, which is repeated and fails',
       needs: { a: together('all', polled('met, silent 3.9s, met 12s'), b, 'b'), b },
       comes: bringsUp('15s'),
     },
     {
-      title: 'an old look that it does not rest on is not repeated',
+      title: 'an old check that it does not rest on is not repeated',
       needs: { a: together('any', polled('met, silent 3.9s, met 12s'), b, 'b'), b },
       comes: bringsUp('5s'),
     },
@@ -117,7 +117,7 @@ describe('a combination is as old as the oldest look that it rests on', () => {
 
 describe('stable: it has to hold that long without a break', () => {
   schedules([
-    { title: 'it does', needs: { a: event('met 3s', { stable: '5s' }) }, comes: bringsUp('8s') },
+    { title: 'it stays met', needs: { a: event('met 3s', { stable: '5s' }) }, comes: bringsUp('8s') },
     {
       title: 'it is interrupted',
       needs: { a: event('met 1s, lost 3s, met 4s', { stable: '5s' }) },
@@ -144,19 +144,19 @@ describe('stable: it has to hold that long without a break', () => {
       comes: bringsUp('9s'),
     },
     {
-      title: 'and begin anew, since from then on only the deadline counts',
+      title: 'the stable period may begin again after the timeout, because only the deadline counts then',
       needs: { a: event('met 4s, lost 7s, met 8s', { stable: '5s', timeout: '6s' }) },
       comes: bringsUp('13s'),
     },
     {
-      title: 'of a polled one, by its looks',
+      title: 'of a polled one, by its checks',
       needs: { a: polled('met 1.1s', { stable: '2s' }) },
       comes: bringsUp('3.5s'),
     },
   ]);
 });
 
-describe('after: it is not looked at before those are met', () => {
+describe('after: it is not checked before those are met', () => {
   schedules([
     {
       title: 'a chain',
@@ -171,13 +171,13 @@ describe('after: it is not looked at before those are met', () => {
       tells: ['prerequisite-watched c 6s'],
     },
     {
-      title: 'once looked at, it is not given up when those are lost',
+      title: 'once checked, it is not given up when those are lost',
       needs: { a: event('met 1s, lost 2s, met 8s'), b: event('met 4s', { after: ['a'] }) },
       comes: bringsUp('8s'),
       tells: ['prerequisite-watched b 1s', 'prerequisite-met b 4s'],
     },
     {
-      title: 'its timeout runs from its own first look',
+      title: 'its timeout runs from its own first check',
       needs: { a: event('met 5s'), b: event('met 7s', { after: ['a'], timeout: '3s' }) },
       comes: bringsUp('7s'),
     },
@@ -188,12 +188,12 @@ describe('after: it is not looked at before those are met', () => {
       says: /^prerequisite b was not met within its timeout: \/needs\/b does not exist$/,
     },
     {
-      title: 'an optional one that is given up lets through what comes after it',
+      title: 'an optional prerequisite that is given up lets through what comes after it',
       needs: { a: event('lost', { required: false, timeout: '3s' }), b: event('met', { after: ['a'] }) },
       comes: bringsUp('3s', 'degraded'),
     },
     {
-      title: 'an optional one that is broken lets through what comes after it',
+      title: 'an optional prerequisite that is broken lets through what comes after it',
       needs: { a: unit('masked', { required: false }), b: event('met 1s', { after: ['a'] }) },
       comes: bringsUp('1s', 'degraded'),
     },
@@ -206,7 +206,7 @@ describe('after: it is not looked at before those are met', () => {
   ]);
 });
 
-test('what happens to a prerequisite after the gate, while nothing waits for it, is not told', async () => {
+test('what happens to a prerequisite after the end of the wait, while nothing waits for it, is not reported', async () => {
   const { told } = await play({
     title: '',
     needs: { a: event('met, lost 1s, met 2s') },
@@ -220,7 +220,7 @@ test('what happens to a prerequisite after the gate, while nothing waits for it,
   ]);
 });
 
-test('what is met while pcsd is started after all is not told: nothing waits for it any more', async () => {
+test('what is met while pcsd is started after all is not reported: nothing waits for it any more', async () => {
   const { told, story } = await play({ title: '', deadline: '10s', needs: { a: event('met 11s') }, comes: [] });
   expect(story).toEqual(onlyPcsd('10s', 'late 124'));
   expect(told.filter(line => line.startsWith('prerequisite-')).at(-1)).toBe('prerequisite-late a 10s');

@@ -66,13 +66,16 @@ test.each([
   [32, 512],
   [116, 1856],
   [600, 5000],
-])('a cluster of %i nodes is looked at every %i ms: the more nodes, the dearer is a look', async (count, every) => {
-  const { readiness } = pacemakerWith(
-    Array.from({ length: count }, (_, index) => `<node name="n${index + 1}" online="false"/>`),
-  );
-  await readiness.look(new AbortController().signal);
-  expect(readiness.every).toBe(every);
-});
+])(
+  'a cluster of %i nodes is polled every %i ms, because more nodes make a poll more expensive',
+  async (count, every) => {
+    const { readiness } = pacemakerWith(
+      Array.from({ length: count }, (_, index) => `<node name="n${index + 1}" online="false"/>`),
+    );
+    await readiness.look(new AbortController().signal);
+    expect(readiness.every).toBe(every);
+  },
+);
 
 test.each([
   ['grows', [1, 2, 3, 4], [1, 1, 1, 1]],
@@ -80,22 +83,25 @@ test.each([
   ['is written again: at once', [1, 2, 2, 3, 3], [1, 1, 0, 1, 0]],
   ['was never seen to grow, so that it may be an old one', [1, 1, 1], [1, 1, 1]],
   ['is not there', [undefined, undefined, undefined], [1, 1, 1]],
-])('crm_mon is asked for what is new only, by a log of pacemaker that %s', async (_title, written, asked) => {
-  const { readiness, clock, commands, files } = pacemakerWith(['<node name="n1" online="false"/>']);
-  const seen: number[] = [];
-  for (const modifiedAt of written) {
-    const log = '/var/log/pacemaker/pacemaker.log';
-    if (modifiedAt === undefined) files.remove(log);
-    else files.put(log, { modifiedAt });
-    const before = commands.calls.length;
-    expect(await readiness.look(new AbortController().signal)).toMatchObject({ status: 'unmet' });
-    seen.push(commands.calls.slice(before).filter(call => call === crmMonCommand.join(' ')).length);
-    await clock.advance(500);
-  }
-  expect(seen).toEqual(asked);
-});
+])(
+  'crm_mon runs only if something may have changed, with a log of pacemaker that %s',
+  async (_title, written, asked) => {
+    const { readiness, clock, commands, files } = pacemakerWith(['<node name="n1" online="false"/>']);
+    const seen: number[] = [];
+    for (const modifiedAt of written) {
+      const log = '/var/log/pacemaker/pacemaker.log';
+      if (modifiedAt === undefined) files.remove(log);
+      else files.put(log, { modifiedAt });
+      const before = commands.calls.length;
+      expect(await readiness.look(new AbortController().signal)).toMatchObject({ status: 'unmet' });
+      seen.push(commands.calls.slice(before).filter(call => call === crmMonCommand.join(' ')).length);
+      await clock.advance(500);
+    }
+    expect(seen).toEqual(asked);
+  },
+);
 
-test('who did not answer is asked again, however silent the log is', async () => {
+test('an unanswered query is repeated even if the log is unchanged', async () => {
   const { readiness, clock, commands, files } = pacemakerWith(['<node name="n1" online="false"/>']);
   const look = () => readiness.look(new AbortController().signal);
   files.put('/var/log/pacemaker/pacemaker.log', { modifiedAt: 1 });
