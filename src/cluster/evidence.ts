@@ -88,8 +88,6 @@ export interface FoundCause {
   readonly seen: string;
 }
 
-export const noCause = 'muster does not recognise the cause';
-
 export interface Repair {
   readonly remedy: string;
   readonly rerun: Rerun;
@@ -100,7 +98,7 @@ export interface Repair {
  * first stop a running pacemaker, which muster does not restart. `none`: nothing, because the node recovers by itself
  * if its services run.
  */
-export type Rerun = 'up' | 'restart' | 'none';
+type Rerun = 'up' | 'restart' | 'none';
 
 /**
  * Describes a node whose services have all started. muster uses it to look for remaining problems, such as missing
@@ -115,3 +113,5 @@ export interface Running {
   /** True if messages may quote the journal. Those of a run must not, because every user can read its report. */
   readonly quotesLogs?: boolean;
 }
+
+export { noCause } from './remedies.ts';

@@ -1,4 +1,5 @@
 /** Parses /etc/fstab, and finds the device or the servers in the source of a mount. */
+import { unescapeOctal } from '../lib/octal-escapes.ts';
 import { mountUnitName, simplifyPath } from '../systemd/unit-name.ts';
 
 export const fstabPath = '/etc/fstab';
@@ -18,11 +19,6 @@ export function readFstab(text: string): Mount[] {
     if (first.startsWith('#') || path === undefined) return [];
     return [{ source: unescapeOctal(first), path, type, options: options.split(','), unit: mountUnitName(path) }];
   });
-}
-
-/** Decodes octal escapes, such as `\040` for a space, which /etc/fstab and /proc/self/mountinfo use in paths. */
-export function unescapeOctal(word: string): string {
-  return word.replaceAll(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(parseInt(octal, 8)));
 }
 
 /**
@@ -47,7 +43,7 @@ export function deviceOf(source: string): string | undefined {
 
 /** Escapes a file system label as udev does for its links under /dev/disk: `my data` becomes `my\x20data`. */
 export function nameByUdev(label: string): string {
-  const escape = (sign: string) => `\\x${sign.charCodeAt(0).toString(16).padStart(2, '0')}`;
+  const escape = (character: string) => `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`;
   return label.replaceAll(/[^\w#+\-.:=@\u0080-\u{10FFFF}]/gu, escape);
 }
 
@@ -71,7 +67,7 @@ export function serversOf({ source, type }: Pick<Mount, 'source' | 'type'>): Ser
   // (Ceph). Gluster also allows `host:volume`.
   const before = /^(.+?):\//.exec(source)?.[1] ?? (type.endsWith('glusterfs') ? source.replace(/:[^:]*$/, '') : '');
   const words = [...before.matchAll(/\[([\dA-Fa-f:.]+)\]|([\w.-]+)(?:@\w+)?/g)].map(
-    ([, six, name]) => six ?? name ?? '',
+    ([, ipv6, name]) => ipv6 ?? name ?? '',
   );
   const hosts = words.filter(word => !/^\d+$/.test(word));
 

@@ -2,7 +2,7 @@
 import { formatDuration, type Milliseconds } from '../lib/duration.ts';
 import { crmMonCommand, readCrmMon, type CrmView, type Tools } from './crm-mon.ts';
 
-export interface Simulation {
+interface Simulation {
   /** The XML of the CIB. */
   readonly cib: string;
   /** The node that shuts down. Without one, the cluster only finishes what it is doing. */
@@ -48,6 +48,6 @@ export async function simulate(
   });
   if (result.timedOut) return { reason: `crm_simulate did not answer within ${formatDuration(timeout)}` };
   if (result.exitCode === 0) return readCrmMon(result);
-  const words = result.spawnError ?? result.stderr.trim().split('\n').at(-1);
-  return { reason: `crm_simulate has failed${words ? `: ${words}` : ''}` };
+  const message = result.spawnError ?? result.stderr.trim().split('\n').at(-1);
+  return { reason: `crm_simulate has failed${message ? `: ${message}` : ''}` };
 }

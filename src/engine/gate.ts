@@ -1,6 +1,4 @@
-/** Finds what may delay the cluster when all prerequisites are met: jobs of systemd, and `pcs cluster disable`. */
-import { earlierStartsTarget, isClusterDisabled } from '../gate/enabled.ts';
-import { enableCluster, forThisNode } from '../cluster/remedies.ts';
+/** Watches the jobs that systemd has queued ahead of the cluster, which delay it even if all prerequisites are met. */
 import { agentDepsTarget, corosync, managerOf, sbds } from '../cluster/units.ts';
 import { prerequisiteUnits, unitsUnderTheCluster, type PrerequisiteUnit } from '../config/prerequisite-units.ts';
 import { ignoreAbort, scope, timedOut, within } from '../lib/async.ts';
@@ -10,7 +8,7 @@ import { shellQuote } from '../lib/shell.ts';
 import { shortList } from '../lib/text.ts';
 import { isUp, type UnitState } from '../systemd/systemd.ts';
 import type { BootQueue } from './boot-queue.ts';
-import { isBoot, isGateShut, leavesDaemonsOut, unitsOf, warn, type RunContext } from './context.ts';
+import { isGateShut, unitsOf, warn, type RunContext } from './context.ts';
 import type { Ending } from './ending.ts';
 import { requestStart } from './job.ts';
 
@@ -18,7 +16,7 @@ import { requestStart } from './job.ts';
  * corosync and pacemaker pull these targets in. muster starts them while it waits for prerequisites, so that they do
  * not delay the cluster afterwards.
  */
-const pulledIn = ['network-online.target', agentDepsTarget];
+const pulledInTargets = ['network-online.target', agentDepsTarget];
 
 /**
  * Tracks the systemd jobs that pacemaker would have to wait for. muster starts corosync only after they end, because
@@ -49,51 +47,60 @@ export async function watchJobsAhead(context: RunContext, queue: BootQueue): Pro
 
   const needed = facts.flatMap(({ requires, bindsTo }) => [...requires, ...bindsTo]);
   // Include the units that sbd is ordered after, such as the iSCSI login, because pacemaker waits for sbd.
-  const ofSbd = await Promise.all(sbds.filter(unit => needed.includes(unit)).map(unit => ports.systemd.unit(unit)));
-  const after = [...facts, ...ofSbd].flatMap(unit => unit.after);
+  const sbdFacts = await Promise.all(sbds.filter(unit => needed.includes(unit)).map(unit => ports.systemd.unit(unit)));
+  const after = [...facts, ...sbdFacts].flatMap(unit => unit.after);
   const ahead = new Set(after.filter(unit => !services.includes(unit)));
   // Also wait for stop jobs of the services and of the units that they require. systemd would refuse to start pacemaker
   // meanwhile, and corosync would run alone.
-  const stops = new Set([...upToLast, ...needed].filter(unit => !ahead.has(unit)));
+  const mayBeStopping = new Set([...upToLast, ...needed].filter(unit => !ahead.has(unit)));
 
-  const [heldBack] = await Promise.all([queue.unitsHeldBack(), unitStates.follow([...ahead, ...stops])]);
+  const [heldBack] = await Promise.all([queue.unitsHeldBack(), unitStates.follow([...ahead, ...mayBeStopping])]);
   // Remember the targets that muster has asked systemd to start, such as network-online.target. systemd announces their
   // jobs only after it has answered, so they would briefly seem finished.
   const starting = new Set<string>();
-  const targets = pulledIn.filter(target => ahead.has(target));
+  const targets = pulledInTargets.filter(target => ahead.has(target));
   await Promise.all(targets.map(target => startTarget(context, target, starting)));
+
+  const describeJob = (unit: string): string[] => {
+    if (heldBack.has(unit) && isGateShut(context)) return [];
+    const job = unitStates.get(unit)?.job ?? (starting.has(unit) ? { type: 'start' } : undefined);
+    return job ? [`${unit}/${job.type ?? 'job'}`] : [];
+  };
 
   return {
     blockers: () => [
-      ...[...ahead].flatMap(unit => {
-        if (heldBack.has(unit) && isGateShut(context)) return [];
-        const job = unitStates.get(unit)?.job ?? (starting.has(unit) ? { type: 'start' } : undefined);
-        return job ? [`${unit}/${job.type ?? 'job'}`] : [];
-      }),
-      ...[...stops].filter(unit => isBeingStopped(unitStates.get(unit))).map(unit => `${unit}/stop`),
+      ...[...ahead].flatMap(describeJob),
+      ...[...mayBeStopping].filter(unit => isBeingStopped(unitStates.get(unit))).map(unit => `${unit}/stop`),
     ],
-    recheckDuring: jobRechecker(context, [...ahead, ...stops], starting),
+    recheckDuring: createJobRechecker(context, [...ahead, ...mayBeStopping], starting),
     async giveUp(isDeadline) {
-      const spare = notNeeded(context, isDeadline);
+      const dispensable = listDispensableUnits(context, isDeadline);
       // Even if a prerequisite is skipped or optional, keep waiting for its unit if a cluster service names it in
       // After=. systemd would delay that service anyway.
-      for (const unit of after) spare.delete(unit);
+      for (const unit of after) dispensable.delete(unit);
       const busy = [...ahead].filter(unit => unitStates.get(unit)?.job !== undefined && !heldBack.has(unit));
-      if (spare.size === 0 || !(await startPast(busy, spare, context))) return false;
+      if (dispensable.size === 0) return false;
+
+      const hasStarted = await startDepsTargetWithout(busy, dispensable, context);
+      if (!hasStarted) return false;
       for (const unit of busy) ahead.delete(unit);
       return true;
     },
   };
 }
 
-const recheckEvery: Milliseconds = 3000;
+const recheckIntervalMs: Milliseconds = 3000;
 
-/** Implements {@link Gate.recheckDuring}. An answer of systemd wakes the run only if it differs from the cache. */
-function jobRechecker(context: RunContext, units: readonly string[], starting: Set<string>): Gate['recheckDuring'] {
+/** Implements `recheckDuring`. An answer of systemd wakes the run only if it differs from the cache. */
+function createJobRechecker(
+  context: RunContext,
+  units: readonly string[],
+  starting: Set<string>,
+): Gate['recheckDuring'] {
   const { unitStates, wakeup } = context;
   const { clock } = context.ports;
   // The time outlasts each sleep, because frequent changes would otherwise postpone the question for ever.
-  let dueAt = clock.now() + recheckEvery;
+  let dueAt = clock.now() + recheckIntervalMs;
 
   async function recheck(): Promise<void> {
     await unitStates.refresh(units.filter(unit => starting.has(unit) || unitStates.get(unit)?.job));
@@ -105,7 +112,7 @@ function jobRechecker(context: RunContext, units: readonly string[], starting: S
   async function keepRechecking(signal: AbortSignal): Promise<never> {
     for (;;) {
       await clock.sleep(Math.max(0, dueAt - clock.now()), signal);
-      dueAt = clock.now() + recheckEvery;
+      dueAt = clock.now() + recheckIntervalMs;
       // A failed question must not end the run, because a signal or the next answer may still report the job's end.
       await recheck().catch(logError);
     }
@@ -118,12 +125,15 @@ function jobRechecker(context: RunContext, units: readonly string[], starting: S
   };
 }
 
-function notNeeded({ config, progress }: RunContext, isDeadline: boolean): Set<string> {
+function listDispensableUnits({ config, progress }: RunContext, isDeadline: boolean): Set<string> {
   const named = prerequisiteUnits(config);
   const isSkipped = ({ prerequisite }: PrerequisiteUnit) => progress.leftOut.has(prerequisite.name);
   const skipped = named.filter(isSkipped).map(({ unit }) => unit);
   const units = new Set(isDeadline ? unitsUnderTheCluster(config) : skipped);
-  for (const one of named) if (one.prerequisite.required && !one.alternative && !isSkipped(one)) units.delete(one.unit);
+  for (const entry of named) {
+    const isNeeded = entry.prerequisite.required && !entry.alternative && !isSkipped(entry);
+    if (isNeeded) units.delete(entry.unit);
+  }
   return units;
 }
 
@@ -132,17 +142,23 @@ function notNeeded({ config, progress }: RunContext, isDeadline: boolean): Set<s
  * ordered it after the unit of an optional or skipped prerequisite. Once the target is active, that unit no longer
  * delays pacemaker.
  */
-async function startPast(busy: readonly string[], spare: ReadonlySet<string>, context: RunContext): Promise<boolean> {
+async function startDepsTargetWithout(
+  busy: readonly string[],
+  dispensable: ReadonlySet<string>,
+  context: RunContext,
+): Promise<boolean> {
   const { unitStates, ports, stop, dryRun } = context;
   const job = unitStates.get(agentDepsTarget)?.job;
   const before = job ? await ports.systemd.jobsBefore(job.id) : [];
   const units = new Set([...busy, ...before.map(name => name.slice(0, name.lastIndexOf('/')))]);
   units.delete(agentDepsTarget);
-  if (units.size === 0 || [...units].some(unit => !spare.has(unit))) return false;
+  if (units.size === 0 || [...units].some(unit => !dispensable.has(unit))) return false;
 
-  const argv = ['systemctl', 'start', '--job-mode=ignore-dependencies', agentDepsTarget];
-  if (!dryRun && (await ports.commands.run(argv, { timeout: 25_000, signal: stop.signal })).exitCode !== 0)
-    return false;
+  if (!dryRun) {
+    const argv = ['systemctl', 'start', '--job-mode=ignore-dependencies', agentDepsTarget];
+    const { exitCode } = await ports.commands.run(argv, { timeout: 25_000, signal: stop.signal });
+    if (exitCode !== 0) return false;
+  }
 
   for (const unit of units) {
     const message = `the start of ${unit} did not end, so muster stopped waiting for it`;
@@ -179,7 +195,7 @@ async function startTarget(context: RunContext, target: string, starting: Set<st
 }
 
 /** systemd gets only this long to say what its queued jobs wait for, because the run must end even if D-Bus is down. */
-const answerWithin: Milliseconds = 1000;
+const queryTimeoutMs: Milliseconds = 1000;
 
 /**
  * Returns the result of a run whose prerequisites were met, but whose deadline passed while systemd jobs were queued
@@ -191,12 +207,12 @@ export async function blockedEnding(
 ): Promise<Ending> {
   // Name what each blocking job itself waits for. The job often belongs to a systemd target, whose name does not show
   // which service hangs.
-  const asked = blockers.map(async job => {
+  const descriptions = blockers.map(async job => {
     const id = unitStates.get(job.split('/')[0] ?? '')?.job?.id;
     const ahead = id === undefined ? [] : await ports.systemd.jobsBefore(id).catch(logErrorAndUse([]));
     return ahead.length === 0 ? job : `${job} (waits for ${shortList(ahead)})`;
   });
-  const answer = await within(Promise.all(asked), answerWithin, ports.clock, stop.signal);
+  const answer = await within(Promise.all(descriptions), queryTimeoutMs, ports.clock, stop.signal);
   const jobs = answer === timedOut ? blockers : answer;
 
   const reason = `all prerequisites were met, but after ${formatDuration(config.deadline)} systemd still had jobs that come before the cluster: ${jobs.join(', ')}`;
@@ -208,21 +224,4 @@ export async function blockedEnding(
   };
 }
 
-/**
- * The unit name that reports give in `heldBy` after `pcs cluster disable`. No such unit exists, but other programs rely
- * on this value.
- */
-export const heldByDisable = earlierStartsTarget;
-
-/**
- * Returns the outcome `held` at boot if `pcs cluster disable` was run. A manual `muster up` still starts the cluster.
- */
-export async function heldAsDisabled(context: RunContext, queue: BootQueue): Promise<Ending | undefined> {
-  const { config, ports } = context;
-  const services = leavesDaemonsOut(context) ? queue.enabledAtBoot : config.services;
-  if (!isBoot(context) || !(await isClusterDisabled({ services }, ports))) return undefined;
-  const reason = 'the cluster was disabled on this node while muster waited, so muster does not start it';
-  const step = 'then: muster up';
-  const advice = await forThisNode(`to start it: ${enableCluster(services)}; ${step}`, ports.files);
-  return { outcome: 'held', reason, advice, step, culprit: heldByDisable };
-}
+export { heldByDisable } from './disabled-cluster.ts';

@@ -1,4 +1,4 @@
-/** Asks for the advice of a run. Advice that throws or hangs costs only itself, and leaves a note in the report. */
+/** Runs the checks that explain a run. One that throws or hangs cannot fail the run, and leaves a note in the report. */
 import { pacemaker } from '../cluster/units.ts';
 import { ignoreAbort, scope, timedOut, within } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
@@ -10,9 +10,9 @@ import { isUp } from '../systemd/systemd.ts';
 import { unitsOf, type RunContext } from './context.ts';
 import { stopFirst, type Ending } from './ending.ts';
 
-const adviceTimeout: Milliseconds = 5000;
+const adviceTimeoutMs: Milliseconds = 5000;
 /** The checks of the set-up have shorter limits of their own. */
-const findingsTimeout: Milliseconds = 45_000;
+const setUpCheckTimeoutMs: Milliseconds = 45_000;
 
 /**
  * Checks the node's set-up and diagnoses a failed start, both in the background. Each runs only once, never rejects,
@@ -38,8 +38,13 @@ export class Inquiry {
    */
   async checkIfSlow<Result>(step: Promise<Result>, delay: Milliseconds): Promise<Result> {
     using timer = scope();
-    void this.#context.ports.clock.sleep(delay, timer.signal).then(() => this.findings(), ignoreAbort(timer.signal));
+    this.scheduleSetUpCheck(delay, timer.signal);
     return await step;
+  }
+
+  /** Begins the checks of the set-up after `delay`, unless `cancel` aborts first. */
+  scheduleSetUpCheck(delay: Milliseconds, cancel: AbortSignal): void {
+    void this.#context.ports.clock.sleep(delay, cancel).then(() => this.findings(), ignoreAbort(cancel));
   }
 
   /**
@@ -51,7 +56,7 @@ export class Inquiry {
   }
 }
 
-/** Reports what else this node knows about its trouble. Never rejects. */
+/** Reports earlier crashes of this node, and after a problem its failed units. Never rejects. */
 export async function reportEvidence(
   context: RunContext,
   { outcome, lostSystemd, obstacles = [] }: Ending,
@@ -59,28 +64,33 @@ export async function reportEvidence(
   const { examiner, config, ports, stop, emit } = context;
   if (!examiner.findEvidence || stop.signal.aborted || lostSystemd || outcome === 'held') return;
   const hasProblem = outcome !== 'ready' || obstacles.length > 0;
-  const ask = async () => examiner.findEvidence?.(config, hasProblem, ports);
-  const found = await askSafely(context, 'earlier crashes and failed units', ask);
+  const check = async () => examiner.findEvidence?.(config, hasProblem, ports);
+  const found = await runAdvisoryCheck(context, 'earlier crashes and failed units', check);
   for (const finding of found ?? []) emit({ type: 'finding', finding });
 }
 
 async function reportFindings(context: RunContext): Promise<readonly Finding[]> {
   const { findings, progress, stop, emit } = context;
   if (!findings || stop.signal.aborted) return [];
-  const found = await askSafely(context, 'the set-up of this node', () => findings(progress.facts), findingsTimeout);
+  const found = await runAdvisoryCheck(
+    context,
+    'the set-up of this node',
+    () => findings(progress.facts),
+    setUpCheckTimeoutMs,
+  );
   for (const finding of found ?? []) emit({ type: 'finding', finding });
   return found ?? [];
 }
 
-async function askSafely<Answer>(
+async function runAdvisoryCheck<Answer>(
   { ports, stop, finished, emit }: RunContext,
   subject: string,
-  ask: () => Promise<Answer>,
-  timeout = adviceTimeout,
+  check: () => Promise<Answer>,
+  timeout = adviceTimeoutMs,
 ): Promise<Answer | undefined> {
   const signal = AbortSignal.any([stop.signal, finished]);
   try {
-    const answer = await within(ask(), timeout, ports.clock, signal);
+    const answer = await within(check(), timeout, ports.clock, signal);
     if (answer === timedOut) throw new Error(`no answer within ${formatDuration(timeout)}`);
     return answer;
   } catch (error) {
@@ -97,14 +107,14 @@ async function askSafely<Answer>(
  */
 async function diagnose(context: RunContext, ending: Ending): Promise<Partial<Ending>> {
   const { config, ports, examiner, unitStates } = context;
-  const culprit = stackCulprit(context, ending);
+  const culprit = pickDiagnosisSubject(context, ending);
   if (culprit === undefined) return {};
 
-  using asking = scope(context.stop.signal, context.finished);
+  using diagnosing = scope(context.stop.signal, context.finished);
   const { reason, reasonCode, rerunCommand = 'muster up' } = ending;
-  const question = { reason, reasonCode, culprit, services: unitsOf(config), since: context.beganAt };
-  const ask = () => examiner.diagnose(ports, question, asking.signal);
-  const found = await askSafely(context, 'the cause of the failure', ask);
+  const request = { reason, reasonCode, culprit, services: unitsOf(config), since: context.beganAt };
+  const check = () => examiner.diagnose(ports, request, diagnosing.signal);
+  const found = await runAdvisoryCheck(context, 'the cause of the failure', check);
   if (found === undefined) return {};
   context.emit({ type: 'diagnosis', diagnosis: found.diagnosis });
   if (!found.repair) return {};
@@ -112,16 +122,19 @@ async function diagnose(context: RunContext, ending: Ending): Promise<Partial<En
   const { remedy: advice, rerun } = found.repair;
   // Some causes, such as a lack of quorum, need no `muster up` after the fix. Still advise that command if a required
   // service is down, because nothing else starts it.
-  const isLeftDown = config.services.some(one => one.required && !one.evenIfHeld && !isUp(unitStates.get(one.unit)));
+  const isLeftDown = config.services.some(
+    service => service.required && !service.evenIfHeld && !isUp(unitStates.get(service.unit)),
+  );
   if (rerun === 'none') return { advice, rerunCommand: isLeftDown ? 'muster up' : undefined };
-  return { advice, rerunCommand: rerun === 'restart' && isUp(unitStates.get(pacemaker)) ? stopFirst : rerunCommand };
+  const needsStop = rerun === 'restart' && isUp(unitStates.get(pacemaker));
+  return { advice, rerunCommand: needsStop ? stopFirst : rerunCommand };
 }
 
 /**
  * Returns what to diagnose: the failed service, `corosync-config`, or an empty string if systemd itself failed. Returns
  * undefined if the reason is already clear, as with a missing disk or a node that is kept out.
  */
-function stackCulprit(
+function pickDiagnosisSubject(
   { config, dryRun }: RunContext,
   { outcome, culprit = '', lostSystemd }: Ending,
 ): string | undefined {

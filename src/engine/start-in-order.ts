@@ -4,55 +4,95 @@ import type { Service } from '../config/config.ts';
 import { scope } from '../lib/async.ts';
 import { shellQuote } from '../lib/shell.ts';
 import { clauses, listing } from '../lib/text.ts';
-import { isUp } from '../systemd/systemd.ts';
 import { inspectUnitRemedy } from '../systemd/failures.ts';
+import { isUp } from '../systemd/systemd.ts';
 import { leavesDaemonsOut, unitsOf, type RunContext } from './context.ts';
 import { seeMissing, stopFirst, type Ending, type FailedService } from './ending.ts';
 import { JointStart } from './joint-start.ts';
 import { unmetOf } from './probes.ts';
 import { Start, type StartResult } from './start-service.ts';
+import { unusableEnding } from './unusable-service.ts';
 import { Verification, type VerificationResult } from './verify.ts';
-import { unusableEnding, type Waits } from './wait.ts';
+import type { Waits } from './wait.ts';
 
 /**
  * Starts each service as soon as the one before is active, and verifies all of them at the same time. The verification
  * of a service begins when the next one has been requested or waits, so that it does not delay the start.
  */
-export async function startInOrder(context: RunContext, waits: Waits): Promise<Ending> {
-  const { config } = context;
-  const downBelow = await downBelowPacemaker(context);
-  const joint = JointStart.isPossible(context) ? new JointStart(context, waits.queue) : undefined;
-  if (downBelow) {
-    await waits.queue.letThrough(managerOf(config));
-    return downBelow;
+export class ServiceStartSequence implements Disposable {
+  /** Aborts when the verification has ended, or the sequence is disposed. */
+  readonly finished: AbortSignal;
+  readonly #scope: Disposable;
+  readonly #context: RunContext;
+  readonly #waiter: Waits;
+  readonly #verification: Verification;
+  readonly #results: StartResults;
+  #joint: JointStart | undefined;
+  /** The reason why a required service did not start. */
+  #startFailure: Ending | undefined;
+
+  constructor(context: RunContext, waiter: Waits) {
+    const lifetime = scope(context.finished);
+    this.finished = lifetime.signal;
+    this.#scope = lifetime;
+    this.#context = context;
+    this.#waiter = waiter;
+    this.#verification = new Verification(context, lifetime.signal);
+    this.#results = new StartResults(context, waiter);
   }
 
-  using verifying = scope(context.finished);
-  const verification = new Verification(context, verifying.signal);
-  const results = new StartResults(context, waits);
-  const verifyPrevious = (nextStart?: Promise<unknown>) =>
-    results.unverified.splice(0).forEach(start => verification.begin(start.service, nextStart, start));
-  let failure: Ending | undefined;
-  try {
-    for (const service of joint?.order ?? config.services) {
-      const notLoaded = unusableEnding(service.unit, context.unitStates.get(service.unit));
-      if (waits.waitsFor(service)) verifyPrevious();
-      failure = notLoaded ? undefined : await waits.beforeStart(service, verification);
-      if (failure) break;
-
-      const start = new Start(context, service, waits, joint);
-      const starting = start.run();
-      verifyPrevious(starting);
-      failure = results.add(start, await starting, notLoaded);
-      if (failure) break;
+  /** Starts the services. Returns a failure only if it leaves nothing to verify; `verify` reports any other. */
+  async start(): Promise<Ending | undefined> {
+    const context = this.#context;
+    const waiter = this.#waiter;
+    const stackFailure = await failIfDownBelowPacemaker(context);
+    if (stackFailure) {
+      await waiter.queue.letThrough(managerOf(context.config));
+      return stackFailure;
     }
 
+    if (JointStart.isPossible(context)) this.#joint = new JointStart(context, waiter.queue);
+    const failure = await this.#startUntilFailure(this.#joint?.order ?? context.config.services);
     if (failure && leavesCorosyncAlone(context)) return failure;
-    verifyPrevious();
-    failure = await startTheRest(context, waits, failure);
-    return results.ending(failure, await verification.finish(config.stack.settle));
-  } finally {
-    joint?.leave();
+
+    this.#verifyPrevious();
+    this.#startFailure = await startWaitingUnits(context, waiter, failure);
+    return undefined;
+  }
+
+  /** Waits until each started service is ready or has failed. That ends the sequence. */
+  async verify(): Promise<Ending> {
+    const verified = await this.#verification.finish(this.#context.config.stack.settle);
+    const ending = this.#results.ending(this.#startFailure, verified);
+    this[Symbol.dispose]();
+    return ending;
+  }
+
+  [Symbol.dispose](): void {
+    this.#joint?.leave();
+    this.#scope[Symbol.dispose]();
+  }
+
+  async #startUntilFailure(services: readonly Service[]): Promise<Ending | undefined> {
+    const context = this.#context;
+    const waiter = this.#waiter;
+    for (const service of services) {
+      const notLoaded = unusableEnding(service.unit, context.unitStates.get(service.unit));
+      if (waiter.waitsFor(service)) this.#verifyPrevious();
+      const blocked = notLoaded ? undefined : await waiter.beforeStart(service, this.#verification);
+      if (blocked) return blocked;
+
+      const start = new Start(context, service, waiter, this.#joint);
+      const starting = start.run();
+      this.#verifyPrevious(starting);
+      const failure = this.#results.add(start, await starting, notLoaded);
+      if (failure) return failure;
+    }
+    return undefined;
+  }
+
+  #verifyPrevious(nextStart?: Promise<unknown>): void {
+    for (const start of this.#results.unverified.splice(0)) this.#verification.begin(start.service, nextStart, start);
   }
 }
 
@@ -60,9 +100,9 @@ export async function startInOrder(context: RunContext, waits: Waits): Promise<E
  * Starts the units that wait for the services. The daemons that a file leaves out start even after a `failure`. Returns
  * the run's result if it has failed, or if somebody has stopped the cluster meanwhile.
  */
-async function startTheRest(
+async function startWaitingUnits(
   context: RunContext,
-  { queue, stopOrders }: Waits,
+  { queue, stopRequests }: Waits,
   failure: Ending | undefined,
 ): Promise<Ending | undefined> {
   if (!leavesDaemonsOut(context)) {
@@ -70,7 +110,7 @@ async function startTheRest(
     return failure;
   }
 
-  const held = await stopOrders.heldNow();
+  const held = await stopRequests.heldNow();
   if (held) return held;
   await queue.letThrough(pacemaker);
   await queue.finish();
@@ -82,15 +122,15 @@ class StartResults {
   /** The active services whose verification has not begun. */
   readonly unverified: Start[] = [];
   readonly #context: RunContext;
-  readonly #waits: Waits;
+  readonly #waiter: Waits;
   /** The optional services that did not start. */
-  readonly #lacking: FailedService[] = [];
+  readonly #failedOptional: FailedService[] = [];
   /** The failure to report for the first required service after pacemaker that is masked or missing. */
   #unusable: Ending | undefined;
 
-  constructor(context: RunContext, waits: Waits) {
+  constructor(context: RunContext, waiter: Waits) {
     this.#context = context;
-    this.#waits = waits;
+    this.#waiter = waiter;
   }
 
   /**
@@ -101,11 +141,11 @@ class StartResults {
     const { service } = start;
     switch (result.is) {
       case 'active':
-        this.#waits.afterStart(service);
+        this.#waiter.afterStart(service);
         this.unverified.push(start);
         return undefined;
       case 'finished':
-        this.#waits.afterStart(service);
+        this.#waiter.afterStart(service);
         this.#context.emit({ type: 'service-ready', unit: service.unit, detail: 'finished' });
         return undefined;
       case 'failed':
@@ -115,7 +155,7 @@ class StartResults {
 
   #addFailure(service: Service, failure: FailedService, notLoaded: Ending | undefined): Ending | undefined {
     if (!service.required) {
-      this.#lacking.push(failure);
+      this.#failedOptional.push(failure);
       return undefined;
     }
 
@@ -135,8 +175,8 @@ class StartResults {
     // If one service has failed its readiness check and another did not start, report the first. It may be the reason
     // why the later one did not start.
     const failure = failed.find(({ unit }) => required.includes(unit))?.ending ?? startFailure ?? this.#unusable;
-    if (failure) return besideTheCluster(context, failure);
-    return { ...goodEnding(context, this.#waits, [...this.#lacking, ...failed]), obstacles };
+    if (failure) return adaptAdviceToRunningCluster(context, failure);
+    return { ...describeSuccess(context, this.#waiter, [...this.#failedOptional, ...failed]), obstacles };
   }
 }
 
@@ -156,7 +196,8 @@ export async function startEvenIfHeld(context: RunContext): Promise<void> {
 
     const names = requires.filter(name => !progress.leftOut.has(name));
     const needed = config.prerequisites.filter(({ name, required }) => required && names.includes(name));
-    const detail = listing('not started without what it requires:', await unmetOf(needed, probes, stop.signal));
+    const unmet = await unmetOf(needed, probes, stop.signal);
+    const detail = listing('not started without what it requires:', unmet);
     if (detail) {
       progress.handled.add(unit);
       emit({ type: 'service-skipped', unit, cause: 'requires', detail });
@@ -181,24 +222,24 @@ function leavesCorosyncAlone({ config, unitStates, progress }: RunContext): bool
 }
 
 /**
- * Returns a failure if pacemaker was already running but a required service before it, such as corosync, is down.
+ * Reports a failure if pacemaker was already running but a required service before it, such as corosync, is down.
  * muster starts nothing in such a cluster.
  */
-async function downBelowPacemaker(context: RunContext): Promise<Ending | undefined> {
+async function failIfDownBelowPacemaker(context: RunContext): Promise<Ending | undefined> {
   const { config, unitStates, emit, progress } = context;
   const manager = managerOf(config);
   if (context.recover || !isUp(unitStates.get(manager))) return undefined;
 
-  const place = unitsOf(config).indexOf(manager);
+  const managerIndex = unitsOf(config).indexOf(manager);
   const down = config.services
-    .slice(0, place)
+    .slice(0, managerIndex)
     .find(({ unit, required }) => required && !isUp(unitStates.get(unit)))?.unit;
   if (down === undefined) return undefined;
 
   const detail = `it is ${unitStates.get(down)?.activeState ?? 'down'} although ${manager} is active; muster restarts nothing in a cluster that was already running`;
   progress.handled.add(down);
   emit({ type: 'service-failed', unit: down, detail, log: [] });
-  if (config.services[place]) await new Start(context, config.services[place]).run();
+  if (config.services[managerIndex]) await new Start(context, config.services[managerIndex]).run();
 
   const reason = `${down} does not work, because ${detail}`;
   const advice = `find out why it went down and whether this node may rejoin: journalctl -b -u ${shellQuote(down)}`;
@@ -209,25 +250,31 @@ const qdeviceAdvice =
   'see why the quorum device does not vote for this node: corosync-qdevice-tool -s; journalctl -b -u corosync-qdevice; on its server: corosync-qnetd-tool -l';
 
 /**
- * Returns the result (`ready` or `degraded`) of a run whose required services all work. `lacking` lists the optional
+ * Returns the result (`ready` or `degraded`) of a run whose required services all work. `failedOptional` lists the optional
  * services that do not work.
  */
-function goodEnding(context: RunContext, { missing }: Waits, lacking: readonly FailedService[]): Ending {
+function describeSuccess(context: RunContext, { missing }: Waits, failedOptional: readonly FailedService[]): Ending {
   const { progress, config, unitStates } = context;
-  const works = (unit: string) => isUp(unitStates.get(unit)) && !lacking.some(other => other.unit === unit);
+  const works = (unit: string) => isUp(unitStates.get(unit)) && !failedOptional.some(other => other.unit === unit);
   const working = unitsOf(config).filter(works);
   const names = working.join(', ');
   const started = `${names} ${working.length === 1 ? 'is up and works' : 'are up and work'}`;
   const up = progress.started.size > 0 ? started : `everything was already running and works: ${names}`;
 
-  const without = namesLeftOut(context);
+  const skipped = namesLeftOut(context);
   const unmet = [...missing].filter(name => !progress.leftOut.has(name));
-  const idle = lacking.map(({ unit, detail }) => `${unit}, which is not required, does not work, because ${detail}`);
-  const flaws = clauses(listing('skipped on request:', without), listing('missing but optional:', unmet), ...idle);
+  const failureNotes = failedOptional.map(
+    ({ unit, detail }) => `${unit}, which is not required, does not work, because ${detail}`,
+  );
+  const shortcomings = clauses(
+    listing('skipped on request:', skipped),
+    listing('missing but optional:', unmet),
+    ...failureNotes,
+  );
 
-  const remedies = lacking.map(({ unit }) => (unit === qdevice ? qdeviceAdvice : inspectUnitRemedy(unit)));
-  const advice = clauses(seeMissing([...without, ...unmet]), ...remedies);
-  return { outcome: flaws ? 'degraded' : 'ready', reason: clauses(up, flaws), advice };
+  const remedies = failedOptional.map(({ unit }) => (unit === qdevice ? qdeviceAdvice : inspectUnitRemedy(unit)));
+  const advice = clauses(seeMissing([...skipped, ...unmet]), ...remedies);
+  return { outcome: shortcomings ? 'degraded' : 'ready', reason: clauses(up, shortcomings), advice };
 }
 
 /** Returns the names of the skipped prerequisites, in the order of muster.yaml. */
@@ -239,9 +286,10 @@ export function namesLeftOut({ config, progress }: RunContext): string[] {
  * Adjusts the advice for a failure while pacemaker runs. If a later service failed, it says that the cluster works. If
  * an earlier one failed, it says to stop pacemaker first.
  */
-function besideTheCluster({ config, unitStates, progress }: RunContext, ending: Ending): Ending {
+function adaptAdviceToRunningCluster({ config, unitStates, progress }: RunContext, ending: Ending): Ending {
   const manager = managerOf(config);
-  const [culpritAt, managerAt] = [unitsOf(config).indexOf(ending.culprit ?? ''), unitsOf(config).indexOf(manager)];
+  const culpritAt = unitsOf(config).indexOf(ending.culprit ?? '');
+  const managerAt = unitsOf(config).indexOf(manager);
   if (!isUp(unitStates.get(manager)) || culpritAt === -1) return ending;
   const clusterNote = manager === pacemakerRemote ? 'pacemaker_remote works' : 'corosync and pacemaker work';
   if (culpritAt > managerAt && progress.ready.has(manager)) return { ...ending, clusterNote };

@@ -39,7 +39,7 @@ describe('the bus goes away for 5 s', () => {
   });
 });
 
-describe('no order to stop leaves a corosync alone', () => {
+describe('no stop request leaves a corosync alone', () => {
   const fails: StartScript = { takes: 200, ends: { exitStatus: 1 } };
   // Once pacemaker has been requested nobody waits for how its start ends.
   const variants: [string, Partial<Schedule> & { readonly from?: number }][] = [
@@ -63,7 +63,7 @@ describe('no order to stop leaves a corosync alone', () => {
     ],
   ];
   test.each(variants)('%s', async (_, { from, ...variant }) => {
-    for (const moment of moments.filter(each => each >= (from ?? 0))) {
+    for (const moment of moments.filter(time => time >= (from ?? 0))) {
       const played = await at(moment, world => world.signal('SIGTERM'), variant);
       expect(await isCorosyncAlone(played), `at ${moment} ms: ${played.story.join(', ')}`).toBe(false);
     }

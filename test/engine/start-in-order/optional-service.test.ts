@@ -1,6 +1,4 @@
-import { describe, expect, it } from 'vitest';
-import { toRestart } from '../../../src/engine/recover.ts';
-import { config } from '../../checks/support/node.ts';
+import { describe } from 'vitest';
 import { event } from '../support/needs.ts';
 import { schedules } from '../support/schedule.ts';
 import { onlyPcsd } from '../support/stories.ts';
@@ -66,14 +64,14 @@ describe('a service that is not required', () => {
       ],
     },
     {
-      title: 'an order to stop waits for nothing: pacemaker is up by then',
+      title: 'a stop request waits for nothing: pacemaker is up by then',
       services: four,
       units: [{ name: qdevice, starts: [{ takes: 1000, ends: { exitStatus: 1 } }] }],
       happens: { '0.5s': ({ stop }) => stop?.request('SIGTERM') },
       comes: ['0s start corosync', '0.3s start pacemaker', '0.3s start corosync-qdevice', '0.5s interrupted 143'],
     },
     {
-      title: 'a required one after pacemaker fails the run, and the cluster is left up',
+      title: 'a required prerequisite after pacemaker fails the run, and the cluster is left up',
       services: ['corosync.service', 'pacemaker.service', { unit: 'app.service', attempts: 1 }, 'pcsd.service'],
       units: [{ name: 'app.service', starts: [{ takes: 100, ends: { exitStatus: 1 } }] }],
       comes: ['0s start corosync', '0.3s start pacemaker', '0.3s start app', '2.3s start pcsd', '4s failed 1'],
@@ -81,13 +79,6 @@ describe('a service that is not required', () => {
       advises: /^corosync and pacemaker work; /,
     },
   ]);
-
-  it('is restarted by itself, and along with what is below it', () => {
-    const file = config('services: [corosync, corosync-qdevice, pacemaker, pcsd]');
-    const trouble = (unit: string) => ({ unit, reason: '', stalled: false });
-    expect(toRestart(file, [trouble(qdevice)])).toEqual([qdevice]);
-    expect(toRestart(file, [trouble('corosync.service')])).toEqual(['corosync.service', qdevice, 'pacemaker.service']);
-  });
 });
 
 describe('an sbd that sleeps before it is started', () => {

@@ -1,15 +1,17 @@
 /** Schedules: what happens to a node in virtual time, and what must come of it. */
 import { expect, test } from 'vitest';
+import { findObstacles } from '../../../src/checks/run.ts';
 import { behindTheGate, servicesBehindTheCluster } from '../../../src/config/behind-the-gate.ts';
 import type { Config, Service } from '../../../src/config/config.ts';
 import { defaults } from '../../../src/config/fields.ts';
 import { defaultService } from '../../../src/config/read-entries.ts';
 import { diagnose } from '../../../src/diagnose/diagnosis.ts';
-import { findObstacles } from '../../../src/checks/run.ts';
+import type { RunRequest } from '../../../src/engine/begin-run.ts';
+import type { RunResult } from '../../../src/engine/end-run.ts';
 import type { RunEvent, Trigger } from '../../../src/engine/event.ts';
-import type { Finding } from '../../../src/messages/findings.ts';
-import { run, type RunRequest, type RunResult } from '../../../src/engine/run.ts';
+import { run } from '../../../src/engine/run.ts';
 import { apply, initialState, type RunState } from '../../../src/engine/state.ts';
+import type { Finding } from '../../../src/messages/findings.ts';
 import type { Daemon } from '../../../src/rehearsal/virtual-node.ts';
 import type { Cluster } from '../../harnesses/simulation/cluster.ts';
 import type { VirtualUnit } from '../../harnesses/simulation/unit.ts';
@@ -41,9 +43,9 @@ export interface Schedule {
   readonly dryRun?: boolean;
   /** Default: by hand, with an `attempt` at boot. */
   readonly trigger?: Trigger;
-  /** Of muster.service: which attempt it is. */
+  /** The number of this invocation of muster.service. */
   readonly attempt?: number;
-  /** How long the earlier attempts have taken. */
+  /** How long the earlier invocations have taken. */
   readonly tried?: string;
   /** What happens before muster runs. */
   readonly earlier?: (world: World) => Promise<void>;
@@ -117,7 +119,7 @@ export async function play(schedule: Schedule): Promise<Played> {
     },
     () => configOf(schedule).services.some(({ unit }) => unit === 'corosync.service') && !world.isActive('corosync'),
   );
-  setTheStage(schedule, world);
+  scheduleChanges(schedule, world);
   if (schedule.earlier) await clock.run(schedule.earlier(world));
   const result = await clock.run(
     run({
@@ -137,9 +139,9 @@ export async function play(schedule: Schedule): Promise<Played> {
         },
       ],
       ...(schedule.without ? { without: { names: schedule.without, by: 'root' } } : {}),
-      onBegin: (stop, orders) => {
+      onBegin: (stop, adminRequests) => {
         world.stop = stop;
-        world.orders = orders;
+        world.adminRequests = adminRequests;
       },
       ...(schedule.findings ? { findings: () => schedule.findings?.(world) ?? Promise.resolve([]) } : {}),
     }),
@@ -222,7 +224,7 @@ function whatIsUnmet(
   return unmet.length > 0 ? `${unmet.map(([name]) => name).join(', ')} is not met` : undefined;
 }
 
-function setTheStage({ needs = {}, happens = {}, signalDelay }: Schedule, world: World): void {
+function scheduleChanges({ needs = {}, happens = {}, signalDelay }: Schedule, world: World): void {
   const { host, systemd } = world;
   for (const [name, { story }] of Object.entries(needs)) {
     for (const { at, step } of story) {
@@ -242,8 +244,8 @@ export function configOf(schedule: Omit<Schedule, 'title' | 'comes'>): Config {
     bootWait: 90_000,
     onUnmet,
     prerequisites: Object.entries(needs).map(([name, need]) => prerequisiteOf(name, need)),
-    services: services.map(each => {
-      const own = typeof each === 'string' ? { unit: each } : each;
+    services: services.map(entry => {
+      const own = typeof entry === 'string' ? { unit: entry } : entry;
       const standard = defaultService(own.unit);
       return { ...standard, backoff: { ...standard.backoff, jitter: false }, ...service, ...own };
     }),

@@ -1,6 +1,7 @@
 /** A virtual node with its daemons, and what a schedule does to it. */
-import type { Orders, Stop } from '../../../src/engine/context.ts';
+import type { Orders } from '../../../src/engine/admin-requests.ts';
 import type { StopCause } from '../../../src/engine/event.ts';
+import type { Stop } from '../../../src/engine/stop-signal.ts';
 import type { CommandResult, Ports } from '../../../src/ports.ts';
 import { clusterTargets, daemons, type Daemon } from '../../../src/rehearsal/virtual-node.ts';
 import { answerForCluster, healthy, type Cluster } from '../../harnesses/simulation/cluster.ts';
@@ -35,7 +36,7 @@ export interface World {
   /** A diagnosis gets no answer from any tool. */
   toolsHang: boolean;
   /** The run sets this when it begins. */
-  orders: Orders | undefined;
+  adminRequests: Orders | undefined;
   /** Answers attrd_updater and crm_attribute. */
   takesAttributes: Ports['commands']['run'] | undefined;
 }
@@ -88,7 +89,7 @@ export function createWorld(options: WorldOptions): World {
     stop: undefined,
     journal: 'a line of its log',
     toolsHang: false,
-    orders: undefined,
+    adminRequests: undefined,
     takesAttributes: undefined,
   };
   host.commands.answer(['dpkg-query', '--status', 'pacemaker'], { stdout: 'Status: install ok installed\n' });

@@ -20,7 +20,7 @@ src/engine/job.ts:
   no-start-grace:
     test: test/engine/start-service/starting.test.ts
     means: muster gives up at the moment at which systemd's own verdict, which knows why, is due
-    code: ?? Infinity) + startGrace
+    code: ?? Infinity) + startGraceMs
     becomes: ?? Infinity)
   cancelled-job-counts-as-requested:
     means: the report of a stopped run names a service as started whose job was taken back
@@ -29,8 +29,8 @@ src/engine/job.ts:
   running-job-not-noticed:
     test: test/engine/start-service/starting.test.ts
     means: a service that starts slowly is taken for one that is still queued, and cancelled
-    code: unitStates.when(unit, state => !isInactive(state), runs, listening.signal);
-    becomes: unitStates.onChange(unit, state => isInactive(state) || runs(), listening.signal);
+    code: unitStates.when(unit, state => !isInactive(state), onRunning, listening.signal);
+    becomes: unitStates.onChange(unit, state => isInactive(state) || onRunning(), listening.signal);
   done-counts-as-active:
     test: test/engine/job/job-verdict.test.ts
     means: a service that systemd skipped for an unmet condition counts as started
@@ -44,7 +44,7 @@ src/engine/job.ts:
   fatal-exit-is-tried-again:
     test: test/engine/job/job-verdict.test.ts
     means: a fenced node whose pacemaker shut itself down for good is started again
-    code: ", 'ended-for-good']"
+    code: ", 'ended-for-good', ]"
     becomes: ']'
   rival-outlasted:
     test: test/engine/start-service/hopeless.test.ts
@@ -56,32 +56,33 @@ src/engine/job.ts:
     means: a daemon is started after the order to stop
     code: stop.signal.throwIfAborted(); return ports.systemd.start
     becomes: return ports.systemd.start
-  shutdown-missed:
-    test: test/engine/run/shutdown.test.ts
-    means: a run by hand goes on starting services while the system goes down
-    code: if (activeState === 'inactive' && job) stop.request('shutdown');
-    becomes: ''
-  shutdown-not-asked-for:
-    test: test/engine/run/shutdown.test.ts
-    means: the SIGTERM of a shutdown reads as one of an administrator
-    code: if (goesDown && !finished.aborted) stop.request('shutdown');
-    becomes: ''
   queued-job-fails-the-run:
     test: test/engine/start-service/starting.test.ts
     means: a node whose sbd sleeps longer than the deadline never tries again
     code: hopeless(detail, 'late')
     becomes: hopeless(detail, 'failed')
 
+src/engine/shutdown.ts:
+  test: test/engine/run/shutdown.test.ts
+  shutdown-missed:
+    means: a run by hand goes on starting services while the system goes down
+    code: if (activeState === 'inactive' && job) stop.request('shutdown');
+    becomes: ''
+  shutdown-not-asked-for:
+    means: the SIGTERM of a shutdown reads as one of an administrator
+    code: if (isShuttingDown && !finished.aborted) stop.request('shutdown');
+    becomes: ''
+
 src/engine/wait.ts:
   test: test/engine/wait/waiting.test.ts
   no-fresh-look:
     means: corosync is started on the word of a poll that is a minute old
-    code: '!(await this.watchlist.refresh(wokenAt, awaited)) &&'
-    becomes: ''
+    code: await this.watchlist.refresh(wokenAt, awaited); if (hasRechecked || context.
+    becomes: false; if (context.
   refresh-not-judged-again:
     means: what the fresh look found is not heard, because nobody judges again
-    code: '!(await this.watchlist.refresh(wokenAt, awaited)) &&'
-    becomes: (await this.watchlist.refresh(wokenAt, awaited), true) &&
+    code: hasRechecked || context.
+    becomes: context.
   blocked-beyond-deadline:
     test: test/engine/gate/gate.test.ts
     means: a job that is queued ahead of pacemaker for ever holds the run for ever
@@ -95,7 +96,7 @@ src/engine/wait.ts:
   stack-found-up-ignored:
     test: test/engine/bring-up/found-up.test.ts
     means: muster waits on, and then starts, what an administrator has started meanwhile
-    code: "if (stack !== 'down') return { is: 'started-elsewhere', stack };"
+    code: "if (stack !== 'down') return { is: 'started-elsewhere', stack, when: 'during-wait' };"
     becomes: ''
   masked-meanwhile-ignored:
     test: test/engine/stop-orders.test.ts
@@ -109,22 +110,22 @@ src/engine/wait.ts:
   own-wait-skipped:
     test: test/engine/wait/requires.test.ts
     means: a service is started without what it requires
-    code: return this.waitsFor(service) ? this.#until
-    becomes: return false ? this.#until
+    code: return this.waitsFor(service) ? this.#waitForRequires
+    becomes: return false ? this.#waitForRequires
   own-wait-without-fresh-look:
     test: test/engine/wait/requires.test.ts
     means: a service is started on the word of an old poll
-    code: (await this.watchlist.refresh(wokenAt, awaited)) ||
-    becomes: ''
+    code: await this.watchlist.refresh(wokenAt, awaited); if (hasRechecked || adminRequests.
+    becomes: false; if (adminRequests.
   waits-on-after-failure:
     test: test/engine/wait/requires.test.ts
     means: the verdict on a dead pacemaker waits for what pcsd requires
-    code: if (await earlier.hasFailed())
+    code: if (await verifier.hasFailed())
     becomes: if (false)
   deadline-per-wait:
     test: test/engine/start-service/starting.test.ts
     means: each wait before another attempt of corosync has the whole deadline anew
-    code: this.#spent += ports.clock.now() - began;
+    code: this.#waitedMs += ports.clock.now() - began;
     becomes: ''
   not-hushed:
     means: what happens to a prerequisite after corosync was requested reads as if the run still waited
@@ -140,63 +141,76 @@ src/engine/run-config.ts:
 
 src/engine/context.ts:
   test: test/engine/ending/ending.test.ts
-  throwing-sink-ends-run:
-    means: a full disk under the state file ends the run
-    code: live.delete(sink);
-    becomes: throw new Error('sink');
-  order-kept-for-later:
-    test: test/engine/wait/reload.test.ts
-    means: an order that came too late takes effect in another wait, of which nobody spoke
-    code: if (this.#accepted.includes(order.is)) {
-    becomes: if (true) {
-  order-wakes-nobody:
-    test: test/engine/wait/reload.test.ts
-    means: muster skip is obeyed when something else happens
-    code: this.#run.wakeup.poke();
-    becomes: ''
-  changes-not-told:
-    test: test/engine/verify/proved-again.test.ts
-    means: a fall is noticed at the next look instead of at once
-    code: for (const [listener, its] of listeners) if (its === unit) listener(state);
-    becomes: ''
-  known-before-state:
-    test: test/engine/context/unit-states.test.ts
-    means: a unit counts as known before its first state has come
-    code: known.set(unit, promise);
-    becomes: known.set(unit, promise); resolve({} as UnitState);
-  change-lost:
-    test: test/engine/context/waits.test.ts
-    means: what changes while the judge works is not seen until something else changes
-    code: if (!this.#changed) await
-    becomes: await
-  wakeup-timer-not-cleared:
-    test: test/engine/context/waits.test.ts
-    means: each wait leaves a timer behind
-    code: using sleeping = scope();
-    becomes: const sleeping = scope();
   corosync-alone-missed:
     test: test/engine/context/found-stack.test.ts
     means: a corosync that votes alone is let wait for prerequisites
-    code: "return isUp(stateOf(corosync)) ? 'corosync-alone' : 'down';"
+    code: "return isUp(getState(corosync)) ? 'corosync-alone' : 'down';"
     becomes: return 'down';
   queued-pacemaker-missed:
     test: test/engine/context/found-stack.test.ts
     means: the next run takes a corosync whose pacemaker waits for sbd for one that is alone
     code: if (isQueued ||
     becomes: if (false ||
+
+src/engine/begin-run.ts:
+  test: test/engine/begin-run.test.ts
+  throwing-sink-ends-run:
+    means: a full disk under the state file ends the run
+    code: workingSinks.delete(sink);
+    becomes: throw new Error('sink');
+  run-not-over:
+    test: test/engine/run/shutdown.test.ts
+    means: watches of units outlive the run
+    code: '=> finished.abort()'
+    becomes: '=> undefined'
+
+src/engine/admin-requests.ts:
+  test: test/engine/wait/reload.test.ts
+  order-kept-for-later:
+    means: an order that came too late takes effect in another wait, of which nobody spoke
+    code: if (this.#accepted.includes(request.is)) {
+    becomes: if (true) {
+  order-wakes-nobody:
+    means: muster skip is obeyed when something else happens
+    code: this.#run.wakeup.poke();
+    becomes: ''
+
+src/engine/unit-states.ts:
+  test: test/engine/verify/proved-again.test.ts
+  changes-not-told:
+    means: a fall is noticed at the next look instead of at once
+    code: for (const [listener, listenedUnit] of listeners) if (listenedUnit === unit) listener(state);
+    becomes: ''
+  known-before-state:
+    test: test/engine/context/unit-states.test.ts
+    means: a unit counts as known before its first state has come
+    code: firstStates.set(unit, promise);
+    becomes: firstStates.set(unit, promise); resolve({} as UnitState);
+
+src/engine/wakeup.ts:
+  test: test/engine/context/waits.test.ts
+  change-lost:
+    means: what changes while the judge works is not seen until something else changes
+    code: if (!this.#changed) await
+    becomes: await
+  wakeup-timer-not-cleared:
+    means: each wait leaves a timer behind
+    code: using sleeping = scope();
+    becomes: const sleeping = scope();
+
+src/engine/stop-signal.ts:
+  test: test/engine/context/stop.test.ts
   second-cause-wins:
-    test: test/engine/context/stop.test.ts
     means: the exit status is that of an order that changed nothing
     code: this.#cause ??= cause;
     becomes: this.#cause = cause;
   shutdown-unknown:
-    test: test/engine/context/stop.test.ts
     means: a shutdown that follows another order to stop reads as that of an administrator
     code: if (cause === 'shutdown') this.#shutdown.abort(stopped);
     becomes: ''
 
 src/engine/ending.ts:
-  test: test/engine/context/waits.test.ts
+  test: test/engine/ending/exit-code.test.ts
   exit-statuses-swapped:
     means: systemd takes a node that is held back for one whose set-up is broken
     code: 'held: exitStatus.held, broken: exitStatus.broken,'
@@ -216,9 +230,7 @@ src/engine/gate.ts:
   gate-not-woken:
     test: test/engine/gate/gate-requests.test.ts
     means: the end of a target's job is noticed only when something else happens
-    code: |-
-      starting.delete(target);
-      wakeup.poke();
+    code: starting.delete(target); wakeup.poke();
     becomes: starting.delete(target);
   only-first-service-followed:
     means: what only pacemaker is ordered after is not waited for
@@ -231,8 +243,8 @@ src/engine/gate.ts:
   what-stops-is-not-seen:
     test: test/engine/start-service/outlast-stops.test.ts
     means: corosync is started though systemd would refuse pacemaker
-    code: ...[...stops].filter(unit => isBeingStopped(unitStates.get(unit))).map(unit => `${unit}/stop`),
-    becomes: ''
+    code: isBeingStopped(unitStates.get(unit))
+    becomes: 'false'
 
 src/engine/decide-wait.ts:
   test: test/engine/decide-wait.test.ts
@@ -258,21 +270,21 @@ src/engine/decide-wait.ts:
     becomes: const required = counted;
   optional-not-waited-for:
     means: an optional prerequisite is not given its time
-    code: const anyOpen = counted.some(
-    becomes: const anyOpen = required.some(
+    code: const isAnyAwaited = counted.some(
+    becomes: const isAnyAwaited = required.some(
   all-as-first:
     means: '`onUnmet: all` tells only the first that is unmet'
-    code: (!anyOpen || (onUnmet === 'first' && firstChecksUntil <= now))
+    code: (!isAnyAwaited || (onUnmet === 'first' && firstChecksUntil <= now))
     becomes: (true)
   given-up-optional-holds-back:
     test: test/engine/wait/waiting.test.ts
     means: what comes after an optional prerequisite that was given up is never looked at
-    code: '|| (!one?.required && isGivenUp(status?.is))'
+    code: '|| (!snapshot?.required && isGivenUp(status?.is))'
     becomes: ''
   left-out-holds-back:
     test: test/engine/wait/left-out.test.ts
     means: what an administrator left out is waited for all the same
-    code: "if (snapshot.leftOut === true) return { is: 'skipped' };"
+    code: "if (snapshot.isSkipped === true) return { is: 'skipped' };"
     becomes: ''
   stable-wakes-at-limit:
     means: what has settled is noticed only at its timeout
@@ -285,19 +297,19 @@ src/engine/decide-wait.ts:
   unawaited-decide:
     test: test/engine/wait/requires.test.ts
     means: what only pcsd requires holds up corosync
-    code: all.filter(({ awaited }) => awaited !== false)
-    becomes: all
+    code: snapshots.filter(({ awaited }) => awaited !== false)
+    becomes: snapshots
 
 src/engine/stop-in-order.ts:
   test: test/engine/stop-in-order/lone-corosync.test.ts
   processes-ignored:
     means: corosync is stopped below what a failed pacemaker has left running
-    code: '? other && (await leftOf(other, ports))'
+    code: '? pacemakerState && (await leftOf(pacemakerState, ports))'
     becomes: '? undefined'
   corosync-stopped-under-pacemaker:
     test: test/engine/stop-in-order/under-pacemaker.test.ts
     means: corosync is stopped under a running pacemaker, whose resources then run on a node that its peers fence
-    code: if (above !== undefined) return failedStop(unit, above);
+    code: if (objection !== undefined) return createFailedStop(unit, objection);
     becomes: ''
   working-stack-stopped:
     test: test/engine/stop-in-order/corosync-that-stays.test.ts
@@ -307,8 +319,8 @@ src/engine/stop-in-order.ts:
   found-corosync-stopped:
     test: test/engine/bring-up/found-up.test.ts
     means: muster stops a corosync that somebody else started
-    code: if (!inOrder || !progress.requested.has(corosync) ||
-    becomes: if (!inOrder ||
+    code: if (!listsPacemaker || !progress.requested.has(corosync) ||
+    becomes: if (!listsPacemaker ||
   stop-amid-shutdown:
     means: a request of ours comes between systemd and its shutdown
     code: progress.ready.has(pacemaker) || stop.shuttingDown
@@ -316,8 +328,8 @@ src/engine/stop-in-order.ts:
   restart-not-awaited:
     test: test/engine/stop-in-order/corosync-that-stays.test.ts
     means: corosync is stopped at the moment at which systemd starts pacemaker once more
-    code: const onItsWay = other && mayRun(other) && !isUp(other) && other.activeState !== 'inactive';
-    becomes: const onItsWay = false;
+    code: const isRestarting = pacemakerState && mayRun(pacemakerState) && !isUp(pacemakerState) && pacemakerState.activeState !== 'inactive';
+    becomes: const isRestarting = false;
   own-start-not-cancelled:
     test: test/engine/run/stopping.test.ts
     means: the stop of a corosync that is still starting waits for its start
@@ -338,7 +350,7 @@ src/engine/bring-up.ts:
     becomes: const failure = undefined;
   watches-outlive-the-wait:
     means: every poll goes on while the run ends
-    code: waits.watchlist.abandon();
+    code: waiter.watchlist.abandon();
     becomes: ''
 
 src/engine/service-failure.ts:
@@ -379,8 +391,8 @@ src/engine/verify.ts:
     becomes: ''
   proved-once-more-only:
     means: what goes down while another one is proved again counts as ready
-    code: while (checks.some(restarts))
-    becomes: if (checks.some(restarts))
+    code: while (checks.some(wasRestarted))
+    becomes: if (checks.some(wasRestarted))
   optional-ends-waits:
     test: test/engine/wait/requires.test.ts
     means: a service that is not required and does not work keeps later ones from being started
@@ -389,8 +401,8 @@ src/engine/verify.ts:
   fall-after-ready-ignored:
     test: test/engine/stop-in-order/lone-corosync.test.ts
     means: the run ends ready with a daemon that died a second before
-    code: 'const fall = isReady(check) ? await this.#fallOf(check) : undefined;'
-    becomes: const fall = undefined;
+    code: 'const exit = isReady(check) ? await this.#confirmDown(check) : undefined;'
+    becomes: const exit = undefined;
   lost-corosync-unheard:
     test: test/engine/stop-in-order/lone-corosync.test.ts
     means: pacemaker is looked at for minutes although corosync is gone
@@ -402,47 +414,42 @@ src/engine/verify.ts:
     code: this.#abandoned = abandoned;
     becomes: this.#abandoned = context.finished;
 
-src/engine/run.ts:
+src/engine/end-run.ts:
   test: test/engine/start-service/outlast-stops.test.ts
   pcsd-forgotten:
     means: a node whose cluster does not come up cannot be looked after either
-    code: await startEvenIfHeld(context).catch(expected);
+    code: await startEvenIfHeld(context).catch(ignoreStopOrLostBus);
     becomes: ''
   lone-corosync-forgotten:
     test: test/engine/stop-in-order/lone-corosync.test.ts
     means: a node without pacemaker goes on voting after a failed run
-    code: await stopLoneCorosync(context).catch(expected);
-    becomes: ''
-  run-not-over:
-    test: test/engine/run/shutdown.test.ts
-    means: watches of units outlive the run
-    code: finished.abort();
+    code: await stopLoneCorosync(context).catch(ignoreStopOrLostBus);
     becomes: ''
   findings-not-awaited:
-    test: test/engine/ending/ending.test.ts
+    test: test/engine/inquiry.test.ts
     means: the report comes without its findings
-    code: Promise.all([inquiry.findings(),
+    code: Promise.all([diagnostics.findings(),
     becomes: Promise.all([[],
 
 src/engine/start-in-order.ts:
   test: test/engine/stop-in-order/lone-corosync.test.ts
   goes-on-after-failure:
     means: pacemaker is requested after corosync failed
-    code: await starting, notLoaded); if (failure) break;
+    code: await starting, notLoaded); if (failure) return failure;
     becomes: await starting, notLoaded);
   retry-without-gate:
     test: test/engine/start-service/starting.test.ts
     means: corosync is tried again while what it needs is gone
-    code: new Start(context, service, waits, joint)
-    becomes: new Start(context, service, undefined, joint)
+    code: new Start(context, service, waiter, this.#joint)
+    becomes: new Start(context, service, undefined, this.#joint)
   last-service-not-verified:
     test: test/engine/verify/verifying.test.ts
     means: the run is ready though nobody has looked at pcsd
-    code: return failure; verifyPrevious();
+    code: return failure; this.#verifyPrevious();
     becomes: return failure;
   below-pacemaker-started:
     means: muster starts a corosync below a pacemaker that runs without it
-    code: return downBelow;
+    code: return stackFailure;
     becomes: ''
 
 src/engine/start-service.ts:
@@ -450,7 +457,7 @@ src/engine/start-service.ts:
   own-stop-overridden:
     test: test/engine/start-service/own-stop.test.ts
     means: what an administrator stops while the run starts it comes up again
-    code: if (progress.started.has(other))
+    code: if (progress.started.has(stoppingUnit))
     becomes: if (false)
   outlasted-without-end:
     test: test/engine/start-service/outlast-stops.test.ts
@@ -460,13 +467,13 @@ src/engine/start-service.ts:
   asked-again-unseen:
     test: test/engine/start-service/outlast-stops.test.ts
     means: corosync is asked for again though a prerequisite was lost while something stopped
-    code: const objection = await this.#objectionToRetry();
+    code: const objection = await this.#waitUntilRetryAllowed();
     becomes: const objection = undefined as string | undefined;
   asked-for-apart:
     test: test/engine/start-service/start-together.test.ts
     means: a muster that is killed while corosync starts leaves it without pacemaker
-    code: both?.request() ?? follow()
-    becomes: follow()
+    code: joint?.request() ?? adoptQueuedJob()
+    becomes: adoptQueuedJob()
   stack-of-others-stopped:
     test: test/engine/bring-up/whole-stack.test.ts
     means: a stack that somebody started between two attempts is stopped as if it were ours
@@ -474,8 +481,8 @@ src/engine/start-service.ts:
     becomes: "return { is: 'active' };"
   retry-not-awaited:
     means: another attempt does not wait for the gate
-    code: this.#unmet = await this.#waits?.beforeRetry();
-    becomes: void this.#waits?.beforeRetry();
+    code: this.#retryBlocker = await this.#waiter?.beforeRetry();
+    becomes: void this.#waiter?.beforeRetry();
   no-reset-failed:
     means: systemd's own start limit ends the attempts early
     code: await ports.systemd.resetFailed(this.service.unit);
@@ -492,8 +499,8 @@ src/engine/start-service.ts:
     becomes: ''
   pause-not-awaited:
     means: all attempts come at once
-    code: '...backoffOptions({ ...backoff, initial }),'
-    becomes: 'minTimeout: 0,'
+    code: toRetryOptions({ ...backoff, initial }),
+    becomes: '{ minTimeout: 0 },'
   jitter-not-awaited:
     test: test/engine/start-service/backoff.test.ts
     means: all nodes try again at the same moment
@@ -564,7 +571,7 @@ src/engine/watch.ts:
   looks-for-ever:
     test: test/engine/gate/gate.test.ts
     means: two slow looks make each other old, and the start never comes
-    code: '&& this.#seen.at < since'
+    code: '&& this.#latest.at < since'
     becomes: ''
   met-since-kept-on-loss:
     means: what flaps counts as stable
@@ -577,22 +584,22 @@ src/engine/watch.ts:
     becomes: this.#metSince =
   freshness-turned-round:
     means: fresh observations are looked at again, old ones are believed
-    code: this.#seen.at > freshFor
-    becomes: this.#seen.at < freshFor
+    code: this.#latest.at > freshFor
+    becomes: this.#latest.at < freshFor
   change-wakes-nobody:
     means: what is met is noticed at the deadline
-    code: this.#onNews(this); wakeup.poke();
-    becomes: this.#onNews(this);
+    code: this.#onChange(this); wakeup.poke();
+    becomes: this.#onChange(this);
   watched-before-started:
     test: test/engine/prompting.test.ts
     means: the failure of yesterday ends the wait for a unit that muster has just asked for
-    code: else this.#start(
-    becomes: else watch(), this.#start(
+    code: this.#startUnitsAndActions(
+    becomes: startChecks(), this.#startUnitsAndActions(
 src/engine/watchlist.ts:
   test: test/engine/watchlist.test.ts
   after-ignored:
     means: a mount is tried before its server answers
-    code: 'after.every(isPast) &&'
+    code: after.every(isDone) &&
     becomes: ''
   watched-for-ever:
     test: test/engine/wait/requires.test.ts
@@ -601,11 +608,11 @@ src/engine/watchlist.ts:
     becomes: const reason
   reload-begins-anew:
     means: a reload of the file forgets since when the unchanged ones have been met, and their timeouts begin again
-    code: old && sameContent(old.prerequisite, each)
+    code: old && sameContent(old.prerequisite, prerequisite)
     becomes: 'false'
   removed-is-watched-on:
     means: what is not in the file any more is polled until the run ends
-    code: Watch.end(this.#where(watch => watch !== watches.get(watch.name)));
+    code: Watch.end(this.#filter(watch => watch !== watches.get(watch.name)));
     becomes: ''
 src/engine/prompting.ts:
   test: test/engine/prompting.test.ts
@@ -623,5 +630,5 @@ src/engine/prompting.ts:
     becomes: if (false) startAfterFailures(
   job-while-nothing-waits:
     means: a new job of an optional unit delays a cluster whose prerequisites are met
-    code: while (!prompted.isAwaited());
+    code: while (!prerequisite.isAwaited());
     becomes: while (false);
