@@ -41,7 +41,7 @@ for (const [name, text] of Object.entries(scenarios)) {
   if (!scenario) throw new Error(`the scenario of ${name} is not valid`);
   const { report } = await rehearse(config, scenario, {
     // The pictures show the reasons of real kinds.
-    cast: forged,
+    createFakes: forged,
     ...{ host: 'n1', version: '0.1.0', startedAt: new Date('2026-03-01T02:12:09Z') },
   });
   const path = new URL(`../docs/${name}.svg`, import.meta.url);

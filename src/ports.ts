@@ -200,7 +200,7 @@ export interface Network {
    * `silent` if nothing comes back. With `every`, it repeats the datagram at that interval until the timeout. With
    * `from`, it sends from that address, and gives `no-local-address` if this node lacks it. Throws only on abort.
    */
-  knock(
+  probeUdp(
     target: { readonly address: string; readonly port: number; readonly from?: string; readonly every?: Milliseconds },
     timeout: Milliseconds,
     signal: AbortSignal,

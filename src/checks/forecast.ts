@@ -55,8 +55,8 @@ export async function forecast(request: ForecastQuestion, wanted: 'verdict' | 'e
 }
 
 async function runDecidingChecks(node: BootNode): Promise<Checked[]> {
-  const { live = [], light = [], dear = [] } = Object.groupBy(decidingChecks, ({ cost }) => cost);
-  return (await Promise.all([runRows(live, node), runUnlessCached([...light, ...dear], node)])).flat();
+  const { live = [], cheap = [], expensive = [] } = Object.groupBy(decidingChecks, ({ cost }) => cost);
+  return (await Promise.all([runRows(live, node), runUnlessCached([...cheap, ...expensive], node)])).flat();
 }
 
 async function runUnlessCached(rows: readonly Row[], node: BootNode): Promise<Checked[]> {

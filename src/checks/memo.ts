@@ -3,7 +3,7 @@
  * as an input of all, because the programs that other checks run may read it too.
  */
 import { hash } from 'node:crypto';
-import { linksNow } from '../kinds/ip.ts';
+import { linksNow } from '../outlook/network/current-links.ts';
 import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { changeTimeOf } from '../outlook/daily-cache.ts';

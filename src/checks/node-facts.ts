@@ -106,9 +106,6 @@ export function look(
   };
 }
 
-export { collect } from '../lib/flat-map-async.ts';
-export { stopsAfter, waysFrom } from './unit-order.ts';
-
 /**
  * Reads the full systemd properties of only those `units` that are not active, which cuts 2,029 requests to 30 for
  * 1,000 prerequisites. The start order of an active unit already shows in the Before= and After= of other units.

@@ -34,7 +34,7 @@ const processTimeoutMs: Milliseconds = 12_000;
 /** No further process starts after this time. */
 const retryTimeoutMs: Milliseconds = 30_000;
 
-export const startChecks: readonly Row[] = checks.filter(({ cost }) => cost === 'light');
+export const startChecks: readonly Row[] = checks.filter(({ cost }) => cost === 'cheap');
 
 /** The work of the child process. It reports each check as it ends, and gives up one that hangs. */
 export async function runChecks(

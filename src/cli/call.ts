@@ -1,5 +1,5 @@
 /** Gives each verb its options, and its access to the console and the machine. */
-import { Stop, Stopped } from '../engine/context.ts';
+import { Stop, Stopped } from '../engine/stop-signal.ts';
 import { exitCodeOf } from '../engine/ending.ts';
 import { withSteps } from '../lib/advice.ts';
 import { untilAborted, within, type timedOut } from '../lib/async.ts';
@@ -111,7 +111,7 @@ export class Call<Options = object> implements CliContext, Observer {
   }
 
   /** Prints a line of progress on stderr. */
-  readonly say = (line: string): void => {
+  readonly printProgress = (line: string): void => {
     if (!this.options.quiet) this.#printLines(line);
   };
 
@@ -128,7 +128,7 @@ export class Call<Options = object> implements CliContext, Observer {
   }
 
   /** Works like `error`, for a text without a code. */
-  complain(text: string): void {
+  printError(text: string): void {
     printErrorText(this.console, text);
   }
 
@@ -148,7 +148,7 @@ export class Call<Options = object> implements CliContext, Observer {
   /**
    * Works like `withPorts`, but waits only 5 seconds for systemd to answer. This suits commands that change nothing.
    */
-  withPortsToLook<T>(work: (ports: Ports) => Promise<T>, loading?: Promise<unknown>): Promise<T> {
+  withReadOnlyPorts<T>(work: (ports: Ports) => Promise<T>, loading?: Promise<unknown>): Promise<T> {
     return this.#withConnection({ first: manualBusTimeoutMs, later: manualBusTimeoutMs }, work, loading);
   }
 

@@ -32,7 +32,7 @@ type InstallAction = (installing: InstallContext, ports: Ports) => Promise<Insta
 export async function changeInstallation(
   context: Pick<
     Call<{ dryRun?: true }>,
-    'options' | 'system' | 'console' | 'usesBootFile' | 'errStyle' | 'print' | 'say' | 'withPorts'
+    'options' | 'system' | 'console' | 'usesBootFile' | 'errStyle' | 'print' | 'printProgress' | 'withPorts'
   >,
   verb: 'install' | 'uninstall',
   work: InstallAction,
@@ -50,7 +50,7 @@ export async function changeInstallation(
 
   try {
     changed = await context
-      .withPorts(ports => work(installContext(context.system, ports, log.say, dryRun), ports))
+      .withPorts(ports => work(installContext(context.system, ports, log.printProgress, dryRun), ports))
       .catch(throwInWords);
     return changed.exitCode;
   } finally {
@@ -82,12 +82,12 @@ export function printFindings(
 }
 
 function printNextBoot(
-  context: Pick<Call, 'options' | 'console' | 'errStyle' | 'say'>,
+  context: Pick<Call, 'options' | 'console' | 'errStyle' | 'printProgress'>,
   { nextBoot, isDisabled }: InstallOutcome,
 ): void {
   if (!nextBoot || (context.options.quiet && !isAlarming(nextBoot))) return;
   if (!isDisabled && ['starts', 'unknown'].includes(nextBoot.outcome))
-    context.say('from the next boot on, muster starts the cluster; after that boot, see: muster report');
+    context.printProgress('from the next boot on, muster starts the cluster; after that boot, see: muster report');
   context.console.err(renderNextBoot(nextBoot, context.errStyle));
   context.console.err(warningAfterInstall(nextBoot));
 }
@@ -105,12 +105,12 @@ export function throwInWords(error: unknown): never {
 export function installContext(
   system: System,
   ports: Ports,
-  say: InstallContext['say'],
+  printProgress: InstallContext['printProgress'],
   dryRun = false,
 ): InstallContext {
   const fill = (page: string) => page.replace('@version@', system.identity().version.replaceAll('-', '\\-'));
   const pages = () => Promise.resolve({ command: fill(manPages.command), file: fill(manPages.file) });
-  return { ...ports, program: system.program(), manPages: pages, dryRun, say };
+  return { ...ports, program: system.program(), manPages: pages, dryRun, printProgress };
 }
 
 /**

@@ -5,7 +5,7 @@ import type { InstallContext } from '../setup/steps.ts';
 import type { Console } from './context.ts';
 import type { CommonOptions } from './verbs.ts';
 
-export function inPastTense(print: (line: string) => void): InstallContext['say'] {
+export function inPastTense(print: (line: string) => void): InstallContext['printProgress'] {
   return (line, change) => print(change ? asDone(change) : line);
 }
 
@@ -28,7 +28,7 @@ export class ChangeLog {
     this.#isDryRun = isDryRun;
   }
 
-  readonly say: InstallContext['say'] = (line, change) => {
+  readonly printProgress: InstallContext['printProgress'] = (line, change) => {
     this.lines.push(line);
     if (this.#isDryRun) this.#print(change ? `would ${line}` : line);
     else if (this.#options.verbose) this.#print(change ? asDone(change) : line);

@@ -18,7 +18,7 @@ export function runCheckCommand(context: Call, typedNames: readonly string[]): P
   }));
 
   return context.interruptible(async signal => {
-    const [prerequisites, findings] = await context.withPortsToLook(async ports => {
+    const [prerequisites, findings] = await context.withReadOnlyPorts(async ports => {
       const { config, chosen } = await reading;
       const names = chosen.map(({ name }) => name);
       const checks = Promise.all(chosen.map(prerequisite => checkOnce(prerequisite, ports, signal)));

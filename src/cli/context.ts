@@ -1,10 +1,10 @@
 /** The interfaces through which a command reaches its console and the machine. */
 import type { RunInChild } from '../checks/start-checks.ts';
-import type { Stop } from '../engine/context.ts';
+import type { Stop } from '../engine/stop-signal.ts';
 import type { Identity } from '../engine/event.ts';
 import type { Ports, Program } from '../ports.ts';
 import type { Patience, Systemd } from '../systemd/systemd.ts';
-import type { Sign } from '../gate/signs-of-life.ts';
+import type { Sign } from '../gate/heartbeat-file.ts';
 
 /**
  * A command's access to the outside: `console` for its input and output, and `system` for the machine. Tests replace
@@ -56,14 +56,14 @@ export interface System {
   readonly runChecksInChild: RunInChild;
   lock(path: string, holder: string): Promise<Lock>;
   /** Writes one line on the machine's console. It never fails and never waits, even if the line is lost. */
-  tellConsole(line: string): Promise<void>;
+  writeToSystemConsole(line: string): Promise<void>;
   /** Calls sd_notify(3), and never rejects. It exists only in a service that systemd listens to. */
   readonly notify: ((assignments: readonly string[]) => Promise<void>) | undefined;
   /**
    * Writes muster's status, such as `ended`, for muster-fallback.service, which starts the cluster if muster cannot.
    * `invocationId` is systemd's id of the muster.service run concerned, by default this process. Never waits or throws.
    */
-  readonly giveSign: (sign: Sign, invocationId?: string) => void;
+  readonly writeHeartbeat: (sign: Sign, invocationId?: string) => void;
   /**
    * From now on, SIGINT and SIGTERM abort the command through `stop`. So does SIGHUP, unless `onHangup` is given to
    * handle it.

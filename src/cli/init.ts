@@ -29,7 +29,7 @@ export async function runInitCommand(context: Call<VerbOptions<'init'>>): Promis
   if (!stdout && !force && (await isEdited(context.host.files, file))) throw new UserError('file-exists', { file });
 
   return context.interruptible(signal =>
-    context.withPortsToLook(async ports => {
+    context.withReadOnlyPorts(async ports => {
       const layout = await layoutOf(ports.files, context.system.program());
       const { text, taken, choice } = propose(await gather(ports, signal), layout.schema, { requireStorage });
       const sources = [{ file, text }];
@@ -37,14 +37,14 @@ export async function runInitCommand(context: Call<VerbOptions<'init'>>): Promis
       if (diagnostics) throw new UserError('init-invalid', { problems: printDiagnostics(diagnostics, sources) });
 
       const findings = await checkStartersForInit(config, ports, signal);
-      taken.forEach(context.say);
+      taken.forEach(context.printProgress);
       signal.throwIfAborted();
       context.print({ schema: 'muster.init/1', file, taken, text, findings });
       if (!stdout) {
         await ports.files.write(file, text, 0o644).catch(throwInWords);
-        context.say(`wrote ${file}; add what only you know; then: muster plan`);
+        context.printProgress(`wrote ${file}; add what only you know; then: muster plan`);
       } else if (format === 'text') context.console.out(text);
-      choice.forEach(context.say);
+      choice.forEach(context.printProgress);
       printFindings(context, findings);
       return exitStatus.success;
     }),

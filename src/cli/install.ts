@@ -29,7 +29,7 @@ import { refreshInstalledDropIns } from './refresh.ts';
 export function runInstallCommand(context: Call<VerbOptions<'install'>>): Promise<number> {
   if (context.options.migrate) return migrateOffline(context);
   if (context.options.refresh)
-    return context.withPortsToLook(ports =>
+    return context.withReadOnlyPorts(ports =>
       refreshInstalledDropIns(context, ports).then(() => exitStatus.success, throwInWords),
     );
 
@@ -55,14 +55,14 @@ export function runInstallCommand(context: Call<VerbOptions<'install'>>): Promis
  * be upgraded in a chroot.
  */
 async function migrateOffline(
-  context: Pick<Call, 'system' | 'host' | 'console' | 'givenFile' | 'complain'>,
+  context: Pick<Call, 'system' | 'host' | 'console' | 'givenFile' | 'printError'>,
 ): Promise<number> {
   const lock = await takeInstallLock(context.system);
 
   try {
     await migrate(await loadConfigOrExample(context), {
       ...context.host,
-      say: inPastTense(line => context.console.out(`${line}\n`)),
+      printProgress: inPastTense(line => context.console.out(`${line}\n`)),
     });
     await saveValidFile(context);
     return exitStatus.success;
@@ -76,7 +76,9 @@ async function migrateOffline(
 /**
  * Reads muster.yaml, or the built-in default if there is none. Refuses an invalid file, because no boot could use it.
  */
-async function loadConfigOrExample(context: Pick<Call, 'system' | 'host' | 'givenFile' | 'complain'>): Promise<Config> {
+async function loadConfigOrExample(
+  context: Pick<Call, 'system' | 'host' | 'givenFile' | 'printError'>,
+): Promise<Config> {
   if ((await context.host.files.type(configPath)) !== undefined) return loadOrExplain(context);
   const { config } = readConfig(
     [{ file: configPath, text: example }],

@@ -25,9 +25,11 @@ export async function runPlanCommand(context: Call<VerbOptions<'plan'>>): Promis
     throw createNeedsRootError('muster plan --fix writes below /etc/systemd/system', 'muster plan');
   const config = await loadOrExplain(context);
 
-  return context.withPortsToLook(async ports => {
+  return context.withReadOnlyPorts(async ports => {
     if (fix)
-      await fixStopOrder(config, installContext(context.system, ports, inPastTense(context.say))).catch(throwInWords);
+      await fixStopOrder(config, installContext(context.system, ports, inPastTense(context.printProgress))).catch(
+        throwInWords,
+      );
     return context.interruptible(async signal => {
       const [{ findings: all, nextBoot }, timeouts] = await Promise.all([
         checkEverything(context, config, { ports, signal }),

@@ -11,7 +11,10 @@ import { inPastTense } from './change-log.ts';
 import type { Call } from './call.ts';
 import { installContext } from './change-installation.ts';
 
-type RefreshContext = Pick<Call, 'system' | 'host' | 'usesBootFile' | 'givenFile' | 'notice' | 'say' | 'within'>;
+type RefreshContext = Pick<
+  Call,
+  'system' | 'host' | 'usesBootFile' | 'givenFile' | 'notice' | 'printProgress' | 'within'
+>;
 
 /**
  * Regenerates muster's systemd drop-ins from muster.yaml, or from its last valid copy if it is invalid. Throws
@@ -20,7 +23,7 @@ type RefreshContext = Pick<Call, 'system' | 'host' | 'usesBootFile' | 'givenFile
 export async function refreshInstalledDropIns(context: RefreshContext, ports: Ports): Promise<void> {
   if (!context.usesBootFile || !(await hasDropIns(ports.files))) return;
   const config = (await load(context)).config ?? (await readLastValid(ports.files));
-  if (config) await refreshDropIns(config, installContext(context.system, ports, inPastTense(context.say)));
+  if (config) await refreshDropIns(config, installContext(context.system, ports, inPastTense(context.printProgress)));
 }
 
 /**

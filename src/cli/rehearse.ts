@@ -65,7 +65,7 @@ function refuseBesideExplore(options: RehearseOptions): void {
 }
 
 async function loadScenario(
-  context: Pick<Call, 'system' | 'host' | 'complain'>,
+  context: Pick<Call, 'system' | 'host' | 'printError'>,
   path: string,
   config: Config,
 ): Promise<Scenario> {
@@ -77,7 +77,7 @@ async function loadScenario(
 
   const { scenario, diagnostics } = readScenario({ file, text }, config);
   if (scenario) return scenario;
-  context.complain(printDiagnostics(diagnostics, [{ file, text }]));
+  context.printError(printDiagnostics(diagnostics, [{ file, text }]));
   throw new UserError('scenario-invalid', { problems: count(diagnostics.length, 'problem') });
 }
 

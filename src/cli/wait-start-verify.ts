@@ -12,7 +12,9 @@ import { letBootEnd } from '../control/take-lock.ts';
 import { diagnose } from '../diagnose/diagnosis.ts';
 import { findEvidence } from '../checks/cluster/node-evidence.ts';
 import type { Finding } from '../messages/findings.ts';
-import { run, type RunRequest, type RunResult } from '../engine/run.ts';
+import { run } from '../engine/run.ts';
+import type { RunRequest } from '../engine/begin-run.ts';
+import type { RunResult } from '../engine/end-run.ts';
 import { findObstacles } from '../checks/run.ts';
 import { findingsOfStart } from '../checks/start-checks.ts';
 import { look } from '../checks/node-facts.ts';
@@ -80,7 +82,7 @@ export async function waitStartAndVerify(
     recover,
     usesBootFile,
     lastOwnStop,
-    examiner: { diagnose, findObstacles, ...(bus === 'system' && { findEvidence }) },
+    advisor: { diagnose, findObstacles, ...(bus === 'system' && { findEvidence }) },
     describeWait,
     watchGate: heartbeat.watchGate,
     guard: guardOf(context, config),

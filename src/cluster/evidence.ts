@@ -113,5 +113,3 @@ export interface Running {
   /** True if messages may quote the journal. Those of a run must not, because every user can read its report. */
   readonly quotesLogs?: boolean;
 }
-
-export { noCause } from './remedies.ts';

@@ -86,11 +86,11 @@ const stack = z.strictObject({
     defaults.stack.requireQuorum,
   ),
   attempts: count(
-    'how often to start the stack as a whole; between two attempts muster stops it, if that is safe',
+    'how often to start the stack as a whole; between two starts muster stops it, if that is safe',
     defaults.stack.attempts,
   ),
   onFailure: field(z.enum(['leave', 'stop']))(
-    'after the last attempt has failed, `leave` the services as they are, or `stop` those that this run started, if that is safe',
+    'after the last start of the stack has failed, `leave` the services as they are, or `stop` those that this run started, if that is safe',
     defaults.stack.onFailure,
   ),
   stagger: timeOrZero(
@@ -103,7 +103,7 @@ const stack = z.strictObject({
   ),
   settle: timeOrZero('the run succeeds only if all services stay ready for this long', defaults.stack.settle),
   standby: field(z.enum(['keep', 'clear', 'leave']))(
-    '`clear`: after muster has started pacemaker, take this node out of standby; `leave` means the same; `keep`: do not change standby',
+    '`clear`: after muster has started pacemaker, take this node out of standby; `keep`: do not change standby; avoid `leave`, an old name for `clear`',
     defaults.stack.standby,
   ),
 });
@@ -134,11 +134,11 @@ const version = z.literal([1, '1'], { error: 'must be `1`: this muster knows no 
 export const topFields = z.strictObject({
   version: field(version)('the version of the file format: `1`'),
   deadline: time(
-    'how long one attempt, or a run by hand, waits for all prerequisites; a boot then tries again, without a limit',
+    'how long one run waits for all prerequisites; at boot, further runs wait for the required ones without a limit',
     defaults.deadline,
   ),
   bootWait: time(
-    'how long the boot waits for the cluster; then it ends, and muster goes on waiting',
+    'how long the rest of the boot waits for the cluster; then systemd continues, and muster keeps waiting',
     defaults.bootWait,
   ),
   onUnmet: noted(z.optional(z.enum(['first', 'all'])), {
@@ -180,7 +180,7 @@ export type TopFields = z.infer<typeof topFields>;
 export const commonFields = z.strictObject({
   description: field(z.string().check(z.maxLength(200)))('one line of text for reports'),
   timeout: time(
-    'when to give up an optional prerequisite. For a required one it ends only an attempt or a run by hand: a boot has no limit',
+    'when to give up an optional prerequisite. For a required one it ends the run; at boot, the next run keeps waiting',
   ),
   required: flag('`false`: if it does not come, start the cluster without it; the run then ends `degraded`', true),
   after: names('names of prerequisites that must be met before muster checks this one', []),

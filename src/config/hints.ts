@@ -26,7 +26,7 @@ const sleepHint =
   'muster waits for things and not for a time, so name what the time was for, such as `{ device: /dev/mapper/NAME }`; `stable: 30s` there waits 30 s more';
 const logFileHint = 'muster writes no log file; read its lines with `journalctl -u muster`';
 const hookHint =
-  'this file has no hooks; they belong in a drop-in of muster.service, as "Run something when the node is ready, or is not" in install.md shows';
+  'this file has no hooks; they belong in a drop-in of muster.service, as "Get an alert" in tasks.md shows';
 const hookKeyPattern =
   /^(on(fail|failure|error|success|ready|timeout)|notify|notifications?|alerts?|hooks?|poststart|exec(start|stop)post)$/;
 

@@ -5,7 +5,7 @@
 import { clusterDaemons } from '../cluster/units.ts';
 import { keepValid } from '../config/last-valid.ts';
 import type { Outcome } from '../engine/event.ts';
-import type { RunResult } from '../engine/run.ts';
+import type { RunResult } from '../engine/end-run.ts';
 import { timedOut } from '../lib/async.ts';
 import { logError, logErrorAndUse } from '../lib/debug-log.ts';
 import { formatDuration } from '../lib/duration.ts';
@@ -37,7 +37,7 @@ type RecordRunContext = Pick<
   | 'givenFile'
   | 'history'
   | 'notice'
-  | 'say'
+  | 'printProgress'
   | 'within'
 >;
 
@@ -84,7 +84,7 @@ async function alertConsole(
   { outcome, reason, advice }: RunResult,
 ): Promise<void> {
   if (!atBoot || !needsAdministrator.has(outcome)) return;
-  for (const line of [`muster: ${outcome}: ${reason}`, ...logSteps(advice)]) await system.tellConsole(line);
+  for (const line of [`muster: ${outcome}: ${reason}`, ...logSteps(advice)]) await system.writeToSystemConsole(line);
 }
 
 /**

@@ -11,7 +11,7 @@ import { enableCluster, forThisNode } from '../cluster/remedies.ts';
 import type { Config } from '../config/config.ts';
 import { summarise } from '../config/diagnostic.ts';
 import { restartStatus } from '../engine/ending.ts';
-import type { RunResult } from '../engine/run.ts';
+import type { RunResult } from '../engine/end-run.ts';
 import { scope } from '../lib/async.ts';
 import type { UserError } from '../messages/catalogue.ts';
 import type { Ports } from '../ports.ts';
@@ -30,7 +30,7 @@ interface HeartbeatHandle extends Disposable {
 export function signsOfLife(context: Pick<Call, 'system' | 'atBoot'>, ports: Ports): HeartbeatHandle {
   let probeGate: GateProbe = () => Promise.resolve();
   const lifetime = scope();
-  if (context.atBoot) void giveSignsOfLife(context.system.giveSign, ports, lifetime.signal, () => probeGate());
+  if (context.atBoot) void giveSignsOfLife(context.system.writeHeartbeat, ports, lifetime.signal, () => probeGate());
   return { watchGate: probe => void (probeGate = probe), [Symbol.dispose]: () => lifetime[Symbol.dispose]() };
 }
 
@@ -42,7 +42,7 @@ export function giveLastSign(
   { atBoot, system }: Pick<Call, 'system' | 'atBoot'>,
   { exitCode, lostSystemd }: RunResult,
 ): void {
-  if (atBoot && !lostSystemd) system.giveSign(exitCode === restartStatus ? 'again' : 'ended');
+  if (atBoot && !lostSystemd) system.writeHeartbeat(exitCode === restartStatus ? 'again' : 'ended');
 }
 
 /**
@@ -61,7 +61,7 @@ export async function endIfDisabled(
   context.notice('cluster-disabled', { command: await forThisNode(enableCluster(config.services), ports.files) });
   await removeLoginMessage(ports);
   await keepClusterDown(config.services, ports);
-  context.system.giveSign('ended');
+  context.system.writeHeartbeat('ended');
   await ports.systemd.stopAlone(bootUnit);
   return true;
 }
@@ -71,7 +71,7 @@ export async function endIfDisabled(
  * Returns an exit status if systemd should restart muster, and otherwise rethrows the error.
  */
 export async function announceRefusal(
-  context: Pick<Call, 'system' | 'host' | 'atBoot' | 'givenFile' | 'complain'>,
+  context: Pick<Call, 'system' | 'host' | 'atBoot' | 'givenFile' | 'printError'>,
   error: UserError,
 ): Promise<number> {
   const { system, atBoot } = context;
@@ -85,13 +85,13 @@ export async function announceRefusal(
   await system.notify?.([`STATUS=${error.code}: ${reason}`]);
   if (!atBoot) throw error;
 
-  if (isFileInvalid) await system.tellConsole(`muster: ${error.code}: ${reason}`);
+  if (isFileInvalid) await system.writeToSystemConsole(`muster: ${error.code}: ${reason}`);
   // At boot, `run-in-progress` means that `muster down` holds muster's lock. Write the status `ended`, so that
   // muster-fallback.service does not start the cluster either.
-  if (error.code === 'run-in-progress') system.giveSign('ended');
+  if (error.code === 'run-in-progress') system.writeHeartbeat('ended');
   if (error.code !== 'lock-untried') throw error;
 
   // Locking failed, perhaps for a temporary cause such as a lack of memory, so let systemd start muster again.
-  context.complain(`muster: ${error.code}: ${reason}`);
+  context.printError(`muster: ${error.code}: ${reason}`);
   return restartStatus;
 }

@@ -3,7 +3,7 @@ import { oneLine } from '../config/diagnostic.ts';
 import { defaultFile, dropInFolder, type LoadResult } from '../config/load-config.ts';
 import { printDiagnostics } from '../config/print-diagnostic.ts';
 import type { SourceText } from '../config/source-text.ts';
-import type { Orders } from '../engine/context.ts';
+import type { Orders } from '../engine/admin-requests.ts';
 import { ignoreAbort, oneAtATime } from '../lib/async.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { count } from '../lib/text.ts';
@@ -17,7 +17,7 @@ import type { Call } from '../cli/call.ts';
 const settleTime: Milliseconds = 5000;
 const pollInterval: Milliseconds = 1000;
 
-type ReloadContext = Pick<Call, 'givenFile' | 'system' | 'host' | 'complain'>;
+type ReloadContext = Pick<Call, 'givenFile' | 'system' | 'host' | 'printError'>;
 
 export class FileFollower {
   /**
@@ -83,7 +83,7 @@ export class FileFollower {
       return;
     }
 
-    this.#context.complain(printDiagnostics(diagnostics, sources));
+    this.#context.printError(printDiagnostics(diagnostics, sources));
     requests.give({
       is: 'keep',
       reason: `it has ${count(diagnostics.length, 'problem')}`,

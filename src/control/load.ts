@@ -15,7 +15,7 @@ import type { Call } from '../cli/call.ts';
 
 export type LoadForRunContext = Pick<
   Call,
-  'system' | 'host' | 'atBoot' | 'usesBootFile' | 'givenFile' | 'complain' | 'error' | 'within'
+  'system' | 'host' | 'atBoot' | 'usesBootFile' | 'givenFile' | 'printError' | 'error' | 'within'
 >;
 
 /**
@@ -26,16 +26,16 @@ export const diskLimit: Milliseconds = 20_000;
 
 /** Reads the file. If it is invalid, this prints all problems and throws. */
 export async function loadOrExplain(
-  context: Pick<Call, 'system' | 'host' | 'givenFile' | 'complain'>,
+  context: Pick<Call, 'system' | 'host' | 'givenFile' | 'printError'>,
   options?: LoadOptions,
 ): Promise<Config> {
   const loaded = await load(context, options);
   return loaded.config ?? printProblemsAndThrow(context, loaded);
 }
 
-function printProblemsAndThrow(context: Pick<Call, 'complain'>, { diagnostics = [], sources }: LoadResult): never {
+function printProblemsAndThrow(context: Pick<Call, 'printError'>, { diagnostics = [], sources }: LoadResult): never {
   // Each line begins with file:line:column, which editors understand.
-  context.complain(printDiagnostics(diagnostics, sources));
+  context.printError(printDiagnostics(diagnostics, sources));
   throw new UserError('file-invalid', { problems: count(diagnostics.length, 'problem') });
 }
 
@@ -66,9 +66,11 @@ export async function loadToRun(context: LoadForRunContext): Promise<FileToRun> 
   if (!config || config === timedOut) return printProblemsAndThrow(context, loaded);
 
   const problems = summarise(loaded.diagnostics);
-  context.complain(printDiagnostics(loaded.diagnostics, loaded.sources));
+  context.printError(printDiagnostics(loaded.diagnostics, loaded.sources));
   context.error('last-valid-used', { problems });
-  await system.tellConsole(`muster: the file has ${problems}; this boot uses the last valid one; to do: muster check`);
+  await system.writeToSystemConsole(
+    `muster: the file has ${problems}; this boot uses the last valid one; to do: muster check`,
+  );
 
   const finding: Finding = {
     code: 'last-valid-file',

@@ -13,7 +13,7 @@ import { endInterrupted, printObjections, stopServices, stopSignal } from './sto
 
 export type RecoverContext = Pick<
   Call,
-  'system' | 'host' | 'console' | 'bus' | 'atBoot' | 'errStyle' | 'say' | 'error' | 'complain' | 'withPorts'
+  'system' | 'host' | 'console' | 'bus' | 'atBoot' | 'errStyle' | 'printProgress' | 'error' | 'printError' | 'withPorts'
 >;
 
 interface RecoverRequest {
@@ -51,13 +51,13 @@ export function recover(context: RecoverContext, request: RecoverRequest): Promi
 
 async function proposeAndRepair(repair: Repair): Promise<Recovered> {
   const { context, config, ports, signal } = repair;
-  context.say(`checking for up to ${formatDuration(recovery.patience)} whether the active services work`);
+  context.printProgress(`checking for up to ${formatDuration(recovery.patience)} whether the active services work`);
   const diagnosis = await recovery.findTroubles(config, ports, signal);
 
   const stalled = diagnosis.troubles.filter(trouble => trouble.stalled).map(({ unit }) => unit);
   const proposal = describeRepair(config, diagnosis, stalled);
   if (proposal.length === 0) {
-    context.say('no active service needs a restart');
+    context.printProgress('no active service needs a restart');
     return {};
   }
 
@@ -65,7 +65,7 @@ async function proposeAndRepair(repair: Repair): Promise<Recovered> {
   // which is harmless and may be enough.
   if (stalled.length === 0 && (await refuseIfHarmful(repair, diagnosis))) return { exitCode: exitStatus.failure };
 
-  context.complain(proposal.join('\n'));
+  context.printError(proposal.join('\n'));
   if (repair.dryRun) return {};
   if (!repair.yes && !(await context.console.confirm?.('Continue? [y/N] '))) {
     context.error('restart-declined');
@@ -132,7 +132,7 @@ async function resume(
   if (affectsMembership) {
     const time = await recovery.ringTime(ports, signal);
     const waiting = `waiting ${formatDuration(time)} for corosync to rebuild its membership`;
-    context.say(`${waiting}; until then the services report outdated states`);
+    context.printProgress(`${waiting}; until then the services report outdated states`);
     await ports.clock.sleep(time, signal);
   }
 

@@ -50,7 +50,7 @@ export async function runReleaseCommand(context: Call<VerbOptions<'release'>>): 
  * running.
  */
 async function releaseGuard(
-  context: LockContext & Pick<Call, 'atBoot' | 'givenFile' | 'complain'>,
+  context: LockContext & Pick<Call, 'atBoot' | 'givenFile' | 'printError'>,
   once: boolean,
 ): Promise<ReleaseResult> {
   await refuseWithAbandonedLockspace(context);

@@ -1,5 +1,5 @@
 /** Lets `muster skip` ask a running `muster up`, which is another process, to stop waiting for a prerequisite. */
-import type { Orders } from '../engine/context.ts';
+import type { Orders } from '../engine/admin-requests.ts';
 import { oneAtATime } from '../lib/async.ts';
 import { logError } from '../lib/debug-log.ts';
 import type { Milliseconds } from '../lib/duration.ts';

@@ -24,7 +24,7 @@ import { printObjections, stopServices } from './stop-services.ts';
 import { endBootRun } from './take-lock.ts';
 import type { Observer } from '../status/observer.ts';
 
-type StopOutput = Pick<Call, 'console' | 'complain' | 'errStyle' | 'error' | 'notice' | 'say'>;
+type StopOutput = Pick<Call, 'console' | 'printError' | 'errStyle' | 'error' | 'notice' | 'printProgress'>;
 type StopContext = Observer & StopOutput & Pick<Call, 'system'>;
 
 /**
@@ -61,11 +61,11 @@ interface Survey {
  * because a mistake must not prevent a stop.
  */
 export async function servicesToStop(
-  context: Pick<Call, 'system' | 'host' | 'givenFile' | 'complain' | 'notice'>,
+  context: Pick<Call, 'system' | 'host' | 'givenFile' | 'printError' | 'notice'>,
 ): Promise<Services> {
   const { config, diagnostics, sources } = await load(context);
   if (config) return config.services;
-  context.complain(printDiagnostics(diagnostics, sources));
+  context.printError(printDiagnostics(diagnostics, sources));
   context.notice('usual-services', { units: usualServices.toReversed().join(', ') });
   return usualServices.map(unit => ({ unit, evenIfHeld: unit === pcsd }));
 }
@@ -143,7 +143,7 @@ export async function refuseInBoot(
   return { ...assessment, objections: refuse(context, assessment.objections), exitCode: exitStatus.failure };
 }
 
-function printLosses(context: Pick<Call, 'complain' | 'errStyle'>, losses: readonly Loss[]): void {
+function printLosses(context: Pick<Call, 'printError' | 'errStyle'>, losses: readonly Loss[]): void {
   if (losses.length > 0) printObjections(context, labelled('resources-would-stop'), [asObjection(losses)]);
 }
 
@@ -157,7 +157,10 @@ async function surveyServices(services: Services, ports: Ports): Promise<Survey>
   return { units, states, running, stuck, isAllDown: running.length === 0 && !stuck };
 }
 
-function refuse(context: Pick<Call, 'complain' | 'errStyle'>, objections: readonly Objection[]): readonly Objection[] {
+function refuse(
+  context: Pick<Call, 'printError' | 'errStyle'>,
+  objections: readonly Objection[],
+): readonly Objection[] {
   // Do not suggest `--force` while dlm locks are in use, because the cluster would then certainly fence this node.
   const anyway = objections.some(({ code }) => code === 'locks') ? [] : ['to stop anyway: muster down --force'];
   printObjections(context, labelled('would-harm', { done: 'stopped' }), objections, ...anyway);
@@ -175,7 +178,7 @@ async function withdrawBootUnit(context: Pick<Call, 'system' | 'bus' | 'notice'>
 
   // Report `ended` on behalf of muster.service, so that muster-fallback.service does not start the cluster if
   // muster.service could not run.
-  context.system.giveSign('ended', (await ports.systemd.unit(bootUnit)).invocationId);
+  context.system.writeHeartbeat('ended', (await ports.systemd.unit(bootUnit)).invocationId);
   await removeLoginMessage(ports);
 
   // Stop muster.service, because `systemctl start muster` does nothing while it is active. Units that require it keep
@@ -186,21 +189,21 @@ async function withdrawBootUnit(context: Pick<Call, 'system' | 'bus' | 'notice'>
 
 type Done = Pick<StopResult, 'exitCode' | 'services'>;
 
-function reportAllDown(context: Pick<Call, 'say'>, { units, states }: Survey): Done {
-  context.say(`nothing to stop, because ${units.join(', ')} ${units.length === 1 ? 'is' : 'are'} down`);
+function reportAllDown(context: Pick<Call, 'printProgress'>, { units, states }: Survey): Done {
+  context.printProgress(`nothing to stop, because ${units.join(', ')} ${units.length === 1 ? 'is' : 'are'} down`);
   return { exitCode: exitStatus.success, services: states.toReversed().map(wasDown) };
 }
 
 /** Says what a stop would do, for a dry run. */
-function describeStop(context: Pick<Call, 'error' | 'say'>, { running, stuck }: Survey): Done {
+function describeStop(context: Pick<Call, 'error' | 'printProgress'>, { running, stuck }: Survey): Done {
   if (stuck) return reportResults(context, [stuck]);
 
-  context.say(`muster down would stop ${running.toReversed().join(', then ')}`);
+  context.printProgress(`muster down would stop ${running.toReversed().join(', then ')}`);
   return { exitCode: exitStatus.success };
 }
 
 async function performStop(
-  context: Pick<Call, 'system' | 'console' | 'error' | 'say'>,
+  context: Pick<Call, 'system' | 'console' | 'error' | 'printProgress'>,
   { units }: Survey,
   ports: Ports,
   signal: AbortSignal,
@@ -216,7 +219,7 @@ async function performStop(
  * timeout. muster waits for it last, so that it does not delay the cluster's stop.
  */
 async function awaitPcsdRuby(
-  context: Pick<Call, 'system' | 'console' | 'say'>,
+  context: Pick<Call, 'system' | 'console' | 'printProgress'>,
   ports: Ports,
   signal: AbortSignal,
 ): Promise<void> {
@@ -235,12 +238,12 @@ function reportResults(context: Pick<Call, 'error'>, services: readonly StoppedS
  * because it may be urgent.
  */
 function warnOfNextBoot(
-  context: Pick<Call, 'console' | 'errStyle' | 'notice' | 'say'>,
+  context: Pick<Call, 'console' | 'errStyle' | 'notice' | 'printProgress'>,
   nextBoot: NextBoot,
   strict: boolean,
 ): void {
   if (strict && nextBoot.outcome === 'unknown') context.console.err(renderNextBoot(nextBoot, context.errStyle));
-  if (nextBoot.outcome === 'disabled') context.say(`after a reboot ${nextBoot.summary}; see: muster plan`);
+  if (nextBoot.outcome === 'disabled') context.printProgress(`after a reboot ${nextBoot.summary}; see: muster plan`);
   if (!isAlarming(nextBoot)) return;
   context.notice('would-not-return');
   context.console.err(renderNextBoot(nextBoot, context.errStyle));

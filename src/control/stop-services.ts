@@ -2,7 +2,7 @@
  * The code for stopping services that `muster down` and `muster up --recover` share. It guards against interruptions
  * that would leave corosync running without pacemaker.
  */
-import { Stop, Stopped } from '../engine/context.ts';
+import { Stop, Stopped } from '../engine/stop-signal.ts';
 import { exitCodeOf } from '../engine/ending.ts';
 import { stopInOrder, type StoppedService, type StopStep } from '../engine/stop-in-order.ts';
 import { formatDuration } from '../lib/duration.ts';
@@ -32,7 +32,7 @@ export function endInterrupted(context: Pick<Call, 'error'>, error: unknown, com
 
 /** Prints each reason why a stop would harm the cluster, with its remedy. */
 export function printObjections(
-  context: Pick<Call, 'complain' | 'errStyle'>,
+  context: Pick<Call, 'printError' | 'errStyle'>,
   heading: string,
   objections: readonly Objection[],
   ...closingLines: string[]
@@ -42,33 +42,35 @@ export function printObjections(
     `  ${code}: ${message}`,
     ...(remedy === '' ? [] : wrapSteps('    -> ', remedy, columns)),
   ]);
-  context.complain([`muster: ${heading}`, ...lines, ...closingLines].join('\n'));
+  context.printError([`muster: ${heading}`, ...lines, ...closingLines].join('\n'));
 }
 
 /** Stops the units in reverse order, and prints each step. */
 export function stopServices(
-  context: Pick<Call, 'system' | 'console' | 'say'>,
+  context: Pick<Call, 'system' | 'console' | 'printProgress'>,
   units: readonly string[],
   ports: Ports,
   signal: AbortSignal,
 ): Promise<readonly StoppedService[]> {
   const allowSuspend = holdSuspend(context, 'the stop has ended');
-  return stopInOrder(units, ports, step => printStep(context.say, step), signal).finally(allowSuspend);
+  return stopInOrder(units, ports, step => printStep(context.printProgress, step), signal).finally(allowSuspend);
 }
 
-function printStep(say: (line: string) => void, step: StopStep): void {
+function printStep(printProgress: (line: string) => void, step: StopStep): void {
   switch (step.is) {
     case 'stopping': {
       const time = Number.isFinite(step.limit) ? `at most ${formatDuration(step.limit)}` : 'without a time limit';
-      say(`stopping ${step.unit}, ${time}`);
+      printProgress(`stopping ${step.unit}, ${time}`);
       return;
     }
     case 'waiting':
-      say(`${step.unit} is waiting for resources: ${step.reason}`);
+      printProgress(`${step.unit} is waiting for resources: ${step.reason}`);
       return;
     case 'ended':
-      if (step.result === 'was down') say(`${step.unit} is ${step.detail}`);
+      if (step.result === 'was down') printProgress(`${step.unit} is ${step.detail}`);
       if (step.result === 'stopped')
-        say(`${step.unit} stopped after ${formatDuration(step.tookMs ?? 0)}${step.detail && `; ${step.detail}`}`);
+        printProgress(
+          `${step.unit} stopped after ${formatDuration(step.tookMs ?? 0)}${step.detail && `; ${step.detail}`}`,
+        );
   }
 }

@@ -103,7 +103,7 @@ export async function takeLockToStart(context: LockContext & Pick<Call, 'atBoot'
     if (other?.verb === 'down') throw new UserError('run-in-progress', other);
     if (other && !waited) {
       context.notice('run-awaited', other);
-      void giveSignsOfLife(context.system.giveSign, ports, waiting.signal);
+      void giveSignsOfLife(context.system.writeHeartbeat, ports, waiting.signal);
       letBootEnd(ports);
       await context.system.notify?.([`STATUS=waiting for another run to finish (${other.holder})`]);
       waited = true;

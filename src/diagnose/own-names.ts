@@ -2,7 +2,7 @@
 import { clusterNodes, confSections, readCorosyncConf } from '../cluster/corosync-conf.ts';
 import { forThisNode } from '../cluster/remedies.ts';
 import { sbdDisksOf } from '../cluster/sbd.ts';
-import { nodeByHostname } from '../kinds/peers.ts';
+import { nodeByHostname } from '../kinds/corosync-nodes.ts';
 import { logErrorAndUse } from '../lib/debug-log.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import { shellQuote } from '../lib/shell.ts';

@@ -15,16 +15,8 @@ import type { Milliseconds } from '../lib/duration.ts';
 import { isUp, SystemdError, type Job, type UnitState } from '../systemd/systemd.ts';
 import { noteParked, type KeptBoot } from './boot-notes.ts';
 import { BootWait } from './boot-wait.ts';
-import {
-  daemonsOf,
-  isBoot,
-  isGateShut,
-  leavesDaemonsOut,
-  stackOf,
-  unitsOf,
-  Wakeup,
-  type RunContext,
-} from './context.ts';
+import { daemonsOf, isBoot, isGateShut, leavesDaemonsOut, stackOf, unitsOf, type RunContext } from './context.ts';
+import { Wakeup } from './wakeup.ts';
 import { decideGate, type GateAction, type GateState } from './decide-gate.ts';
 import type { Doom } from './doomed-start.ts';
 import { EndedBoot } from './ended-boot.ts';

@@ -24,7 +24,7 @@ export interface RunSettings {
    */
   config: Config;
   readonly ports: Ports;
-  readonly examiner: RunAdvisor;
+  readonly advisor: RunAdvisor;
   /** Returns the text that tells the other nodes how long this boot has waited, if it took several runs. */
   readonly describeWait?: (state: RunState) => string | undefined;
   readonly identity: Identity;
@@ -187,7 +187,3 @@ export function stackOf(context: RunContext): StackState {
 export function isGateShut({ unitStates }: RunContext): boolean {
   return unitStates.get(gateUnit)?.job !== undefined;
 }
-
-export { Orders } from './admin-requests.ts';
-export { Stop, Stopped } from './stop-signal.ts';
-export { Wakeup } from './wakeup.ts';

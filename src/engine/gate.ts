@@ -223,5 +223,3 @@ export async function blockedEnding(
     rerunCommand: 'muster up',
   };
 }
-
-export { heldByDisable } from './disabled-cluster.ts';

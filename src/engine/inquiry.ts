@@ -61,10 +61,10 @@ export async function reportEvidence(
   context: RunContext,
   { outcome, lostSystemd, obstacles = [] }: Ending,
 ): Promise<void> {
-  const { examiner, config, ports, stop, emit } = context;
-  if (!examiner.findEvidence || stop.signal.aborted || lostSystemd || outcome === 'held') return;
+  const { advisor, config, ports, stop, emit } = context;
+  if (!advisor.findEvidence || stop.signal.aborted || lostSystemd || outcome === 'held') return;
   const hasProblem = outcome !== 'ready' || obstacles.length > 0;
-  const check = async () => examiner.findEvidence?.(config, hasProblem, ports);
+  const check = async () => advisor.findEvidence?.(config, hasProblem, ports);
   const found = await runAdvisoryCheck(context, 'earlier crashes and failed units', check);
   for (const finding of found ?? []) emit({ type: 'finding', finding });
 }
@@ -106,14 +106,14 @@ async function runAdvisoryCheck<Answer>(
  * known.
  */
 async function diagnose(context: RunContext, ending: Ending): Promise<Partial<Ending>> {
-  const { config, ports, examiner, unitStates } = context;
+  const { config, ports, advisor, unitStates } = context;
   const culprit = pickDiagnosisSubject(context, ending);
   if (culprit === undefined) return {};
 
   using diagnosing = scope(context.stop.signal, context.finished);
   const { reason, reasonCode, rerunCommand = 'muster up' } = ending;
   const request = { reason, reasonCode, culprit, services: unitsOf(config), since: context.beganAt };
-  const check = () => examiner.diagnose(ports, request, diagnosing.signal);
+  const check = () => advisor.diagnose(ports, request, diagnosing.signal);
   const found = await runAdvisoryCheck(context, 'the cause of the failure', check);
   if (found === undefined) return {};
   context.emit({ type: 'diagnosis', diagnosis: found.diagnosis });

@@ -41,6 +41,3 @@ export async function run(request: RunRequest): Promise<RunResult> {
 
   return await endRun(activeRun, lastEnding);
 }
-
-export type { RunRequest } from './begin-run.ts';
-export type { RunResult } from './end-run.ts';

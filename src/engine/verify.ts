@@ -138,7 +138,7 @@ export class Verification {
    * Waits until every service is ready or has failed. The ready ones must then keep working for the duration `settle`.
    */
   async finish(settle: Milliseconds): Promise<VerificationResult> {
-    const { unitStates, examiner, ports, stop, finished } = this.#context;
+    const { unitStates, advisor, ports, stop, finished } = this.#context;
     const checks = this.#checks;
     await Promise.all(this.#verifications);
     if (settle > 0 && checks.some(isReady) && !checks.some(failsTheRun)) await this.#settle(settle);
@@ -152,7 +152,7 @@ export class Verification {
     };
     const signal = AbortSignal.any([stop.signal, finished]);
     const onNote = (finding: Finding): void => this.#context.emit({ type: 'finding', finding });
-    const obstacles = checks.some(failsTheRun) ? [] : await examiner.findObstacles(running, ports, signal, onNote);
+    const obstacles = checks.some(failsTheRun) ? [] : await advisor.findObstacles(running, ports, signal, onNote);
     await this.#reportQuorum();
 
     // If systemd has restarted a service (Restart=) since it was ready, check its readiness again.

@@ -18,7 +18,7 @@ interface BoundUnitStops {
   /** The new entries of the bound units that have gone down. */
   readonly lines: ParkedUnit[];
   /** Those of them whose stop marker has ended although nobody meant to stop them. */
-  readonly takenAlong: string[];
+  readonly stoppedIndirectly: string[];
 }
 
 export const mayBeBound = ({ role, isWatched }: ParkedUnit): boolean => role === 'needs' && !isWatched;
@@ -32,8 +32,8 @@ export async function parkBoundUnits(
   ports: BoundPorts,
   { isOpening = false } = {},
 ): Promise<ParkedUnit[]> {
-  const { lines, takenAlong } = await judgeBoundUnits(listed, ports, { isOpening });
-  await Promise.all(takenAlong.map(unit => restoreStandIn(unit, ports.systemd)));
+  const { lines, stoppedIndirectly } = await judgeBoundUnits(listed, ports, { isOpening });
+  await Promise.all(stoppedIndirectly.map(unit => restoreStandIn(unit, ports.systemd)));
   return lines;
 }
 
@@ -42,7 +42,7 @@ export async function judgeBoundUnits(
   ports: BoundPorts,
   { isOpening = false } = {},
 ): Promise<BoundUnitStops> {
-  const stops: BoundUnitStops = { lines: [], takenAlong: [] };
+  const stops: BoundUnitStops = { lines: [], stoppedIndirectly: [] };
   if (!listed.some(mayBeBound)) return stops;
   const { systemd } = ports;
   const watched = await readWatched(listed, ports);
@@ -57,7 +57,7 @@ export async function judgeBoundUnits(
     const areJobsQueued = !isParked && (isOpening || gate?.job !== undefined);
     if (isUp(marker)) continue;
     const isDeliberate = await wasStoppedDirectly(facts, { watched, areJobsQueued }, systemd);
-    if (!isDeliberate) stops.takenAlong.push(entry.unit);
+    if (!isDeliberate) stops.stoppedIndirectly.push(entry.unit);
   }
   return stops;
 }

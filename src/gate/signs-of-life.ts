@@ -6,8 +6,6 @@ import type { Ports } from '../ports.ts';
 import type { Sign } from './heartbeat-file.ts';
 import { runFolder } from './units.ts';
 
-export { lifePath, signLine, type Sign } from './heartbeat-file.ts';
-
 /** Writes a status word to the heartbeat file that muster-fallback.service watches. It never waits and never throws. */
 type HeartbeatWriter = (status: Sign) => void;
 

@@ -28,7 +28,7 @@ export const hostNetwork: Network = {
     runWithTimeLimit(timeout, signal, limit =>
       'path' in to ? trySocket(to.path, limit) : tryHost(to.host, to.port, limit),
     ),
-  async knock({ address, port, from, every }, timeout, signal) {
+  async probeUdp({ address, port, from, every }, timeout, signal) {
     const { createSocket } = await import('node:dgram');
     const open: Open<never> = finish => {
       const socket = createSocket(address.includes(':') ? 'udp6' : 'udp4');

@@ -21,8 +21,6 @@ import { acquireLock } from './lock.ts';
 import { hostNetwork } from './network.ts';
 import { notifier } from './sd-notify.ts';
 
-export { acquireLock };
-
 interface Stoppable {
   request(cause: 'SIGINT' | 'SIGTERM'): void;
 }
@@ -40,7 +38,7 @@ export function createSystem(version: string) {
     // The D-Bus code loads on first use, because --help and --version do not need it.
     connect: async (bus: 'system' | 'user', timeouts: Patience) => {
       const { connectSystemd } = await import('../systemd/dbus-systemd.ts');
-      return connectSystemd({ bus, patience: timeouts });
+      return connectSystemd({ bus, timeouts });
     },
     identity: () => ({
       host: hostname(),
@@ -53,11 +51,11 @@ export function createSystem(version: string) {
     absolute: (path: string) => resolve(path),
     folders: (bus: 'system' | 'user') => resolveStateFolders(bus, env),
     lock: acquireLock,
-    tellConsole,
+    writeToSystemConsole,
     // muster sends sd_notify messages only if systemd started it. From a shell it may have inherited the NOTIFY_SOCKET
     // of another service, and would then speak in that service's name.
     notify: isService ? notify : undefined,
-    giveSign,
+    writeHeartbeat,
     program: findRunningProgram,
     runChecksInChild: runChildMuster,
     refuseSuspend(onRefused: () => void) {
@@ -85,7 +83,7 @@ function resolveStateFolders(bus: 'system' | 'user', env: NodeJS.ProcessEnv): { 
  * Writes one line to the machine's console. Does nothing if there is no console or it accepts no output. Never blocks
  * and never throws.
  */
-async function tellConsole(line: string): Promise<void> {
+async function writeToSystemConsole(line: string): Promise<void> {
   // O_NONBLOCK keeps a serial console without a reader from blocking the write. O_NOCTTY keeps /dev/console from
   // becoming muster's controlling terminal.
   const flag = constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOCTTY;
@@ -98,7 +96,7 @@ let heartbeatCount = 0;
  * Writes muster's heartbeat file under /run, which shows that muster is still alive. The write is synchronous, so that
  * no heartbeat can overtake the last one.
  */
-function giveSign(status: Sign, invocationId = process.env['INVOCATION_ID'] ?? ''): void {
+function writeHeartbeat(status: Sign, invocationId = process.env['INVOCATION_ID'] ?? ''): void {
   const temporaryPath = `${lifePath}.${process.pid}`;
   try {
     writeFileSync(temporaryPath, signLine(status, ++heartbeatCount, invocationId));

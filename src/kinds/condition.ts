@@ -185,5 +185,3 @@ export interface WaitingRun {
   /** True if the unit is on the list of those that start with the cluster. */
   isParked(unit: string): Promise<boolean>;
 }
-
-export { pollingCondition } from './polling.ts';

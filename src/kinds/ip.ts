@@ -283,5 +283,3 @@ export function isInNetwork({ local, prefixlen }: LinkAddress, network: string):
   if (familyOf(local) !== familyOf(network)) return false;
   return prefixlen === undefined || networkAddress(local, prefixlen) === networkAddress(network, prefixlen);
 }
-
-export { linksNow } from '../outlook/network/current-links.ts';

@@ -134,5 +134,3 @@ async function observe(path: string, settings: Settings, files: Reader): Promise
     return met(`${path} exists and matches /${shorten(contains, 40)}/`);
   return unmet(`${path} exists, but does not match /${shorten(contains, 40)}/`);
 }
-
-export { mostMatches } from './path-pattern.ts';

@@ -125,5 +125,3 @@ function judgePeers(wanted: number, others: readonly PeerProbeResult[]): Observa
   if (!missing.some(({ withoutPing }) => withoutPing)) return unmet(reason);
   return unmet(reason, `muster tried only TCP, because ping is missing; ${installHints.ping}`);
 }
-
-export { addressesOf, nodeByHostname } from './corosync-nodes.ts';

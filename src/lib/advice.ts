@@ -2,7 +2,6 @@
  * Splits a remedy into steps, each with an explanation and shell commands. JSON and stored reports hold the remedy as
  * one text, such as `what to do: command; another command; what to do next`. A command extends to the next semicolon.
  */
-import { splitQuotedWords } from './quoted-words.ts';
 
 export interface AdviceStep {
   /** The explanation of the step, without its commands. It is empty if the commands need no explanation. */
@@ -83,11 +82,6 @@ export function hasCommand(remedy: string): boolean {
  */
 export function leadOf({ text, commands }: AdviceStep): string {
   return commands.length === 0 ? text : `${text || 'run'}:`;
-}
-
-/** Splits a command into words. Words in quotes stay together. */
-export function shellWords(line: string): string[] {
-  return splitQuotedWords(line, 'shell');
 }
 
 const remedyKeys = ['advice', 'remedy', 'hint'];

@@ -6,7 +6,7 @@ import type { Config } from '../config/config.ts';
 import type { EventSink } from '../engine/event.ts';
 import { run } from '../engine/run.ts';
 import { apply, initialState, type RunState } from '../engine/state.ts';
-import type { Stop } from '../engine/context.ts';
+import type { Stop } from '../engine/stop-signal.ts';
 import type { Report } from '../report/report.ts';
 import { toReport } from '../report/to-report.ts';
 import type { Scenario } from './scenario.ts';
@@ -34,7 +34,7 @@ export interface RehearsalOptions {
    * Creates the fake files, network, commands and checks for the simulated run. By default they answer as the scenario
    * prescribes.
    */
-  readonly cast?: (virtualNode: VirtualNode) => FakePorts;
+  readonly createFakes?: (virtualNode: VirtualNode) => FakePorts;
 }
 
 /**
@@ -42,10 +42,10 @@ export interface RehearsalOptions {
  * configuration, scenario and options give the same result.
  */
 export async function rehearse(config: Config, scenario: Scenario, options: RehearsalOptions): Promise<Rehearsal> {
-  const { host, version, startedAt, sinks = [], cast = scripted } = options;
+  const { host, version, startedAt, sinks = [], createFakes = scripted } = options;
   const virtualNode = createStage(config, scenario, startedAt);
   const { clock, systemd } = virtualNode;
-  const fakes = cast(virtualNode);
+  const fakes = createFakes(virtualNode);
 
   if (scenario.shutdownAt !== undefined) clock.schedule(scenario.shutdownAt, () => systemd.shutDown());
   if (scenario.bus) {

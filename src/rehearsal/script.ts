@@ -7,11 +7,13 @@ import { corosync, pacemaker, pacemakerRemote, pcsd } from '../cluster/units.ts'
 import { diagnose } from '../diagnose/diagnosis.ts';
 import { withoutQuorum } from '../checks/cluster/missing-peers.ts';
 import type { Probes } from '../engine/probes.ts';
-import { met, pollingCondition, unmet, type Condition, type Observation, type Polling } from '../kinds/condition.ts';
+import { met, unmet, type Condition, type Observation, type Polling } from '../kinds/condition.ts';
+import { pollingCondition } from '../kinds/polling.ts';
 import { conditionOf, describeSpec, filtered, kindOf, partsOf, type ConditionSpec } from '../kinds/spec.ts';
 import type { Files, Ports } from '../ports.ts';
 import { asMember } from '../services/corosync.ts';
-import { pcsdSocket, readinessOf } from '../services/known-services.ts';
+import { pcsdSocket } from '../services/pcsd.ts';
+import { readinessOf } from '../services/known-services.ts';
 import { judgeNode } from '../services/pacemaker.ts';
 import type { ReadinessLook } from '../services/readiness.ts';
 import { fencing, noNodes, unseen } from '../services/stop-objections.ts';
@@ -47,7 +49,7 @@ export function scripted(virtualNode: VirtualNode): FakePorts {
   const ports = { ...emptyHost, clock, systemd, random };
   const scriptedNode: ScriptedNode = { ...virtualNode, ports, things: new Map(), works: new Map() };
 
-  const findObstacles: FakePorts['examiner']['findObstacles'] = async ({ units }, _, signal) => {
+  const findObstacles: FakePorts['advisor']['findObstacles'] = async ({ units }, _, signal) => {
     if (scenario.cluster.quorate || !units.includes(corosync)) return [];
     const answers = [...scriptedNode.things].some(([key, { isThere }]) => key.startsWith('peers ') && isThere);
     // If the simulated peer does not answer, let one second pass, because a real `muster up` waits that long for its
@@ -57,7 +59,7 @@ export function scripted(virtualNode: VirtualNode): FakePorts {
   };
 
   const probes = { condition: scriptedConditions(scriptedNode), ...scriptedCluster(scriptedNode) };
-  return { config, ports, probes, examiner: { diagnose, findObstacles } };
+  return { config, ports, probes, advisor: { diagnose, findObstacles } };
 }
 
 function scriptedConditions(scriptedNode: ScriptedNode): Probes['condition'] {
@@ -199,5 +201,5 @@ export const noFiles: Files = {
 const emptyHost: Pick<Ports, 'files' | 'commands' | 'network'> = {
   files: noFiles,
   commands: { run: () => Promise.resolve(noOutput), follow: refuse },
-  network: { connect: refuse, knock: refuse, getLocal: refuse, get: refuse, resolve: refuse },
+  network: { connect: refuse, probeUdp: refuse, getLocal: refuse, get: refuse, resolve: refuse },
 };

@@ -3,7 +3,7 @@
  * or unmet.
  */
 import type { Config, Service } from '../config/config.ts';
-import type { RunRequest } from '../engine/run.ts';
+import type { RunRequest } from '../engine/begin-run.ts';
 import { leavesOf, partsOf, type ConditionSpec } from '../kinds/spec.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { mountUnitName } from '../systemd/unit-name.ts';
@@ -24,7 +24,7 @@ export interface VirtualNode {
  * The configuration for a simulated `muster up`, and the fakes that replace the real machine, its checks and its
  * diagnosis.
  */
-export type FakePorts = Pick<RunRequest, 'config' | 'ports' | 'probes' | 'examiner'>;
+export type FakePorts = Pick<RunRequest, 'config' | 'ports' | 'probes' | 'advisor'>;
 
 /**
  * A function that makes a simulated prerequisite met or unmet. With `fails`, the units that the prerequisite waits for

@@ -19,5 +19,3 @@ const checkFactories: Readonly<Record<string, (ports: Ports, options: ReadinessO
 export function readinessOf(unit: string, ports: Ports, options: ReadinessOptions): Readiness | undefined {
   return checkFactories[unit]?.(ports, options);
 }
-
-export { pcsdSocket } from './pcsd.ts';

@@ -4,7 +4,7 @@
  */
 import { clusterNodes, confSections, ringEndsOf, type ClusterNode, type RingEnd } from '../cluster/corosync-conf.ts';
 import { familyOf } from '../kinds/ip.ts';
-import { addressesOf, nodeByHostname } from '../kinds/peers.ts';
+import { addressesOf, nodeByHostname } from '../kinds/corosync-nodes.ts';
 import type { Milliseconds } from '../lib/duration.ts';
 import { canonicalAddress } from '../lib/ip-address.ts';
 import type { Ports } from '../ports.ts';
@@ -84,7 +84,7 @@ async function probeFrom(
 ): Promise<'silent' | 'refused' | 'unknown'> {
   for (const { address: from } of sources) {
     if (familyOf(from) !== familyOf(target.address)) continue;
-    const { reasonCode } = await network.knock({ ...target, from }, timeout, signal);
+    const { reasonCode } = await network.probeUdp({ ...target, from }, timeout, signal);
     if (reasonCode === 'silent' || reasonCode === 'refused') return reasonCode;
   }
   return 'unknown';
@@ -110,7 +110,7 @@ export async function isRingPortClosed(
 ): Promise<boolean> {
   const [{ host, port } = { host: '', port: 0 }] = ringEndsOf(node, conf);
   const addresses = await addressesOf(host, timeout, ports, signal);
-  const probe = (address: string) => ports.network.knock({ address, port, every: 40 }, 2.2 * timeout, signal);
+  const probe = (address: string) => ports.network.probeUdp({ address, port, every: 40 }, 2.2 * timeout, signal);
   const answers = await Promise.all(addresses.map(probe));
   return answers.some(({ reasonCode }) => reasonCode === 'refused');
 }

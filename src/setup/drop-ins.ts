@@ -24,7 +24,9 @@ import {
 } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit, usesGuard } from '../engine/guard.ts';
-import { collect, look, waysFrom, type NodeFacts } from '../checks/node-facts.ts';
+import { collect } from '../lib/flat-map-async.ts';
+import { look, type NodeFacts } from '../checks/node-facts.ts';
+import { waysFrom } from '../checks/unit-order.ts';
 import { unitsToStopLater } from '../checks/file/stop-order.ts';
 import type { Files } from '../ports.ts';
 import { isUp } from '../systemd/systemd.ts';

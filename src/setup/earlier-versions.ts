@@ -5,7 +5,7 @@
 import { bootLink, earlierStartsTarget, enabledMark } from '../gate/enabled.ts';
 import { bootUnit } from '../gate/units.ts';
 import { agentDepsTarget, clusterDaemons, pacemaker, pcsd, qdevice } from '../cluster/units.ts';
-import { collect } from '../checks/node-facts.ts';
+import { collect } from '../lib/flat-map-async.ts';
 import type { Files } from '../ports.ts';
 import type { Change } from './changes.ts';
 import { isWrittenByMuster } from './files.ts';

@@ -7,7 +7,7 @@ import { bootUnit, gateUnit, stopOrderUnit, unparkUnit } from '../gate/units.ts'
 import { pcsd } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';
-import { collect } from '../checks/node-facts.ts';
+import { collect } from '../lib/flat-map-async.ts';
 import type { Files } from '../ports.ts';
 import { schemas, units, unitScripts } from './embedded.ts';
 import { byHand, filled, manFolder, scriptPath } from './layout.ts';

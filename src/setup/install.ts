@@ -16,7 +16,8 @@ import { behindTheCluster, clusterDaemons } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';
 import { daemonTriggers } from '../checks/node/autostart.ts';
-import { collect, loadEnabled, look, type NodeFacts } from '../checks/node-facts.ts';
+import { collect } from '../lib/flat-map-async.ts';
+import { loadEnabled, look, type NodeFacts } from '../checks/node-facts.ts';
 import { checkVersions } from '../checks/node/programs.ts';
 import { unitsToStopLater } from '../checks/file/stop-order.ts';
 import { checkDeadlock, checkServiceUnits } from '../checks/file/units.ts';
@@ -58,7 +59,7 @@ export async function install(
   context: InstallContext,
   toSwitchOn: readonly string[] = [],
 ): Promise<void> {
-  const { files, systemd, say } = context;
+  const { files, systemd, printProgress } = context;
   const node = look(config, context);
   await refuseDeadlock(node);
   await noteOldVersions(node, context);
@@ -97,13 +98,13 @@ export async function install(
   ];
 
   for (const { path } of changes.filter(({ kept }) => kept))
-    say(`${path} stays, because it was edited; to get muster's version, delete it; then: muster install`);
+    printProgress(`${path} stays, because it was edited; to get muster's version, delete it; then: muster install`);
   const acceptance = await planUnitLoadTest(context);
-  for (const note of takeover.notes) say(`note: ${note}`);
+  for (const note of takeover.notes) printProgress(`note: ${note}`);
   if (preparation.length + disabling.length === 0 && known.complete) {
     // Keep the words `nothing to do`, here and in `muster uninstall`, because the Ansible role searches the output for
     // them.
-    say('nothing to do, because muster is installed');
+    printProgress('nothing to do, because muster is installed');
     return;
   }
 
@@ -141,9 +142,9 @@ async function refuseDeadlock(node: NodeFacts): Promise<void> {
  * Prints a note if systemd, corosync or pacemaker looks too old. The installation continues, because a later step tests
  * whether systemd really accepts muster's units.
  */
-async function noteOldVersions(node: NodeFacts, { commands, say }: InstallContext): Promise<void> {
+async function noteOldVersions(node: NodeFacts, { commands, printProgress }: InstallContext): Promise<void> {
   const tooOld = await checkVersions(node, commands, new AbortController().signal);
-  for (const { message, remedy } of tooOld) say(`note: ${message}; ${remedy}`);
+  for (const { message, remedy } of tooOld) printProgress(`note: ${message}; ${remedy}`);
 }
 
 /**

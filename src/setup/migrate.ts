@@ -19,7 +19,7 @@ import { unitFilesOffline } from './unit-files.ts';
  * not use muster, or is already converted.
  */
 export async function migrate(config: Config, context: OfflineContext): Promise<void> {
-  const { files, say } = context;
+  const { files, printProgress } = context;
   const recorded = await readRecord(files);
   if (!recorded && !(await hasStartsTarget(files))) return;
   if ((await files.entry(bootLink(bootUnit))) === undefined) return;
@@ -31,5 +31,5 @@ export async function migrate(config: Config, context: OfflineContext): Promise<
   const dropIns = dropInsWithoutSystemd(config, [...stopLater]);
   const takeover = await planTakeover(config, { record, dropIns, unitFiles: unitFilesOffline(context) }, context);
   const [begin, end] = recordSteps(files, record, takeover.changes, takeover.keptDisabled);
-  await runSteps([begin, ...takeover.steps, end], { dryRun: false, say });
+  await runSteps([begin, ...takeover.steps, end], { dryRun: false, printProgress });
 }

@@ -3,7 +3,8 @@
  * install.json, because earlier versions refuse that file if it has an unknown key.
  */
 import * as z from 'zod/mini';
-import { collect, type NodeFacts } from '../checks/node-facts.ts';
+import { collect } from '../lib/flat-map-async.ts';
+import type { NodeFacts } from '../checks/node-facts.ts';
 import { clusterDaemons, lastOfTheCluster } from '../cluster/units.ts';
 import { enabledMark } from '../gate/enabled.ts';
 import { bootUnit } from '../gate/units.ts';

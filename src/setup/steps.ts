@@ -25,11 +25,11 @@ export interface InstallContext {
    * Prints one line for the administrator. If the line describes an installation step, `change` holds the same
    * information as data.
    */
-  readonly say: (line: string, change?: Change) => void;
+  readonly printProgress: (line: string, change?: Change) => void;
 }
 
 /** What an installation step may use in a chroot, where systemd does not run: files, commands and output. */
-export type OfflineContext = Pick<InstallContext, 'files' | 'commands' | 'say'>;
+export type OfflineContext = Pick<InstallContext, 'files' | 'commands' | 'printProgress'>;
 
 export interface Step {
   /** What the step changes, for the output. It is undefined for a silent step, such as updating install.json. */
@@ -43,7 +43,10 @@ export class InstallError extends UserError {
 }
 
 /** Runs the installation steps in order, and prints each change once it is made. A dry run only prints the changes. */
-export async function runSteps(steps: readonly Step[], context: Pick<InstallContext, 'dryRun' | 'say'>): Promise<void> {
+export async function runSteps(
+  steps: readonly Step[],
+  context: Pick<InstallContext, 'dryRun' | 'printProgress'>,
+): Promise<void> {
   for (const { change, run } of steps) {
     try {
       if (!context.dryRun) await run();
@@ -52,7 +55,7 @@ export async function runSteps(steps: readonly Step[], context: Pick<InstallCont
       const reason = messageOf(error);
       throw new InstallError('install-unfinished', { failure: change ? `${asPlanned(change)}: ${reason}` : reason });
     }
-    if (change) context.say(asPlanned(change), change);
+    if (change) context.printProgress(asPlanned(change), change);
   }
 }
 

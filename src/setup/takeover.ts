@@ -10,7 +10,7 @@ import type { Config } from '../config/config.ts';
 import { guardUnit } from '../engine/guard.ts';
 import { logError } from '../lib/debug-log.ts';
 import { unitFolder } from '../outlook/outlook.ts';
-import { collect } from '../checks/node-facts.ts';
+import { collect } from '../lib/flat-map-async.ts';
 import { dropInSteps, type DropIn } from './drop-ins.ts';
 import { keepsEarlierSandbox, onlyStartsDaemon, planUndoing } from './earlier-versions.ts';
 import { enabledMarkFile, nodeFiles, unitsToEnable, withoutNamespace } from './files.ts';

@@ -29,7 +29,7 @@ import { unitFilesOnline, unitStep } from './unit-files.ts';
  * InstallError.
  */
 export async function uninstall(context: InstallContext): Promise<boolean> {
-  const { files, systemd, say } = context;
+  const { files, systemd, printProgress } = context;
   const unitFiles = unitFilesOnline(context);
   const readUnits = (units: readonly string[]) => Promise.all(units.map(unit => systemd.unit(unit)));
 
@@ -39,7 +39,7 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
   const earlier = await planUndoing(record, unitFiles, context);
   const generated = await dropInSteps([], files);
   if (!known && own.length + record.files.length + earlier.removals.length + generated.length === 0) {
-    say(`nothing to do, because muster is not installed (there is no ${recordPath})`);
+    printProgress(`nothing to do, because muster is not installed (there is no ${recordPath})`);
     return true;
   }
 
@@ -48,7 +48,7 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
   const wasMarked = record.complete && record.files.some(({ path }) => path === enabledMark);
   const hasEnabledDaemons = wasMarked || (await files.type(enabledMark)) !== undefined;
   if (!known && !hasEnabledDaemons)
-    say(`there is no ${recordPath}, so enable by hand whatever started the cluster before muster`);
+    printProgress(`there is no ${recordPath}, so enable by hand whatever started the cluster before muster`);
 
   const linked = earlier.relinking.map(({ unit }) => unit);
   const { toEnable, toRelink } = await chooseUnitsToRestore(record, linked, hasEnabledDaemons, context);
@@ -77,18 +77,19 @@ export async function uninstall(context: InstallContext): Promise<boolean> {
   await runSteps(steps, context);
 
   for (const { path, kept } of [...earlier.removals, ...removals])
-    if (kept) say(`${path} stays, because it was edited`);
-  say('/etc/muster and the reports in /var/lib/muster stay');
+    if (kept) printProgress(`${path} stays, because it was edited`);
+  printProgress('/etc/muster and the reports in /var/lib/muster stay');
   if (context.dryRun) {
-    for (const line of wayBack) say(line);
+    for (const line of wayBack) printProgress(line);
     return true;
   }
 
   // Check that the units are really enabled now. Enabling has no effect on a unit without an [Install] section that
   // somebody had linked by hand.
   const missing = (await readUnits(toEnable)).filter(({ unitFileState }) => unitFileState !== 'enabled');
-  for (const { name } of missing) say(`${name} could not be enabled; see: systemctl status ${shellQuote(name)}`);
-  for (const line of [await describeNextBoot(context), ...wayBack]) say(line);
+  for (const { name } of missing)
+    printProgress(`${name} could not be enabled; see: systemctl status ${shellQuote(name)}`);
+  for (const line of [await describeNextBoot(context), ...wayBack]) printProgress(line);
   return missing.length === 0;
 }
 
@@ -130,7 +131,7 @@ async function chooseUnitsToRestore(
   record: InstallRecord,
   linked: readonly string[],
   hasEnabledDaemons: boolean,
-  { systemd, files, say }: InstallContext,
+  { systemd, files, printProgress }: InstallContext,
 ): Promise<UnitsToRestore> {
   const reasonToLeave = ({ name, loadState, unitFileState }: UnitFacts): string | undefined => {
     if (loadState === 'masked')
@@ -160,7 +161,7 @@ async function chooseUnitsToRestore(
     const reason = isHalf
       ? `disabled, because without ${pacemaker} this node would vote but not act`
       : reasonToLeave(facts);
-    if (reason) say(`${name} stays ${reason}`);
+    if (reason) printProgress(`${name} stays ${reason}`);
     else if (isLinked) toRelink.push(name);
     else toEnable.push(name);
   }

@@ -24,7 +24,7 @@ export async function inspectCluster(caller: Observer, signal: AbortSignal): Pro
  * cannot distinguish that from a pacemaker that is starting.
  */
 async function explainNoAnswer(caller: Observer, reasonOfCrmMon: string): Promise<string> {
-  const details = await caller.withPortsToLook(({ systemd }) => systemd.unit(pacemaker)).catch(logError);
+  const details = await caller.withReadOnlyPorts(({ systemd }) => systemd.unit(pacemaker)).catch(logError);
   if (!details || isUp(details)) return reasonOfCrmMon;
   return `${pacemaker} ${whyNotLoaded(pacemaker, details)?.fact ?? `is ${details.activeState}`} on this node`;
 }

@@ -64,7 +64,7 @@ export async function inspectNode(
     ...lastRun,
   };
 
-  const gathering = caller.withPortsToLook(async ports => {
+  const gathering = caller.withReadOnlyPorts(async ports => {
     const inspection = { caller, ports, signal, timeoutMs, ...options };
     const [units, rechecks, nextBoot, { waiting, stopped, leftDown }] = await Promise.all([
       inspectUnits(config, inspection).then(seen => withNeeds(seen, loaded, inspection)),

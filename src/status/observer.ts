@@ -27,5 +27,5 @@ export interface Observer {
    * Runs `work` with a connection to systemd, and then closes the connection. It waits only 5 seconds for systemd to
    * answer.
    */
-  withPortsToLook<T>(work: (ports: Ports) => Promise<T>): Promise<T>;
+  withReadOnlyPorts<T>(work: (ports: Ports) => Promise<T>): Promise<T>;
 }

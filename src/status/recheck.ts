@@ -4,7 +4,7 @@ import { corosync } from '../cluster/units.ts';
 import type { Config } from '../config/config.ts';
 import { defaults } from '../config/fields.ts';
 import { diagnose } from '../diagnose/diagnosis.ts';
-import { heldByDisable } from '../engine/gate.ts';
+import { heldByDisable } from '../engine/disabled-cluster.ts';
 import { guardUnit } from '../engine/guard.ts';
 import { isFull } from '../checks/node/space.ts';
 import { conditionOf } from '../kinds/spec.ts';

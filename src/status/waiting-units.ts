@@ -48,9 +48,9 @@ export async function inspectWaitingUnits(ports: WaitingPorts): Promise<WaitingV
 
 async function inspectBeforeStart(listed: readonly ParkedUnit[], ports: WaitingPorts): Promise<WaitingView> {
   const others = listed.filter(({ unit }) => !clusterDaemons.includes(unit));
-  const { takenAlong } = await judgeBoundUnits(listed, ports);
+  const { stoppedIndirectly } = await judgeBoundUnits(listed, ports);
   const [{ stopped }, pendingLines, states] = await Promise.all([
-    findStops(listed, ports, takenAlong),
+    findStops(listed, ports, stoppedIndirectly),
     findOwed(others, ports.systemd),
     ports.systemd.list(others.map(({ unit }) => unit)),
   ]);

@@ -22,11 +22,11 @@ const timeoutsWithoutSystemd: Patience = { first: 100, later: 100 };
  * Returns a systemd client at once; its calls wait until D-Bus is connected. The client reconnects after every loss of
  * the connection, until close(). Throws SystemdError if the address of the bus is unknown.
  */
-export function connectSystemd(options: { bus: Bus; address?: string; patience?: Patience }): Systemd {
+export function connectSystemd(options: { bus: Bus; address?: string; timeouts?: Patience }): Systemd {
   const socket = busSocket(options.bus, options.address, process.env);
   const manager = new ManagerClient(
     socket,
-    lacksSystemd(socket) ? timeoutsWithoutSystemd : (options.patience ?? defaultTimeouts),
+    lacksSystemd(socket) ? timeoutsWithoutSystemd : (options.timeouts ?? defaultTimeouts),
   );
   const unitWatch = new UnitWatch(manager);
   const nameWatch = new NameWatch(manager);

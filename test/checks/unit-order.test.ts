@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { look, stopsAfter, waysFrom } from '../../src/checks/node-facts.ts';
+import { look } from '../../src/checks/node-facts.ts';
+import { stopsAfter, waysFrom } from '../../src/checks/unit-order.ts';
 import { fakeSystemd, type FakeUnit } from './support/fake-systemd.ts';
 import { factsWith } from './support/looked.ts';
 import { config, node } from './support/node.ts';

@@ -6,7 +6,7 @@ async function toldAtBoot(options: NodeOptions) {
   const testNode = node({
     ...options,
     system: {
-      tellConsole: line => Promise.resolve(void lines.push(line)),
+      writeToSystemConsole: line => Promise.resolve(void lines.push(line)),
       identity: () => ({ host: 'n1', bootId, trigger: 'boot', pid: 401, version: '0.1.0' }),
     },
   });

@@ -139,7 +139,7 @@ describe('every kind can be rehearsed', () => {
   const cases = Object.entries(samples).flatMap(([kind, sample]) => [
     [`a scripted ${kind}`, sample, {}] as const,
     // The virtual node has no enabled sbd.
-    ...(kind === 'sbd' ? [] : [[`a real ${kind}`, sample, { cast: forged }] as const]),
+    ...(kind === 'sbd' ? [] : [[`a real ${kind}`, sample, { createFakes: forged }] as const]),
   ]);
   test.each(cases)('%s is met when the scenario says so, and not before', async (_, sample, options) => {
     const file = `version: 1\nimplicit: false\nprerequisites:\n  it: ${sample}\n`;
@@ -232,7 +232,7 @@ test.each([
     'prerequisites: { a: 2s }\nbus: { lost: 1s, back: 9s }',
   ],
 ])('scripted conditions end as the real kinds do: %s %s', async (fields, scenario) => {
-  const ending = async (options: Pick<RehearsalOptions, 'cast'>) => {
+  const ending = async (options: Pick<RehearsalOptions, 'createFakes'>) => {
     const rehearsal = await play(`version: 1\n${fields}`, scenario, options);
     const { findings, services } = rehearsal.report;
     return [
@@ -242,5 +242,5 @@ test.each([
       services.map(service => service.readyMs),
     ];
   };
-  expect(await ending({})).toEqual(await ending({ cast: forged }));
+  expect(await ending({})).toEqual(await ending({ createFakes: forged }));
 });

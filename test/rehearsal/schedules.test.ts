@@ -12,12 +12,12 @@ const options = { host: 'n1', version: '1', startedAt: new Date('2026-01-01T00:0
 describe.each([
   ['scripted conditions', scripted],
   ['the real kinds', forged],
-])('every run with %s keeps the laws', (_, cast) => {
+])('every run with %s keeps the laws', (_, createFakes) => {
   test.each([11, 12, 13, 14])('schedules of seed %i', async seed => {
     for (const generated of fc.sample(schedule, { numRuns: 40, seed })) {
       const config = configOf(generated);
       const evidence = {
-        ...(await rehearse(config, generated.scenario, { ...options, cast })),
+        ...(await rehearse(config, generated.scenario, { ...options, createFakes })),
         config,
         scenario: generated.scenario,
       };

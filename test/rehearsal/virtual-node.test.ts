@@ -9,7 +9,7 @@ test('a prerequisite is unmet until the time that the scenario gives', async () 
   const node = createStage(config, { ...fairWeather, prerequisites }, startedAt);
   const changes: object[] = [];
   playCourses(node, () => met => changes.push({ at: node.clock.now(), met }));
-  await node.clock.goOn(() => false);
+  await node.clock.advanceUntil(() => false);
   expect(changes).toEqual([
     { at: 0, met: false },
     { at: 3000, met: true },

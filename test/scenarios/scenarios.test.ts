@@ -45,14 +45,14 @@ describe('real incidents', () => {
     expect(incident.source).not.toBe('');
     isScenario({ scenario: 1, ...incident.scenario });
     expect(isScenario.errors).toBeNull();
-    const report = await play(incident, { cast: forged });
+    const report = await play(incident, { createFakes: forged });
     expect(defectsOf(report.events)).toEqual([]);
     expect(summary(report)).toEqual(incident.expected);
   });
 
   test.each(names)('%s ends the same with scripted conditions', async name => {
     const incident = parse(readFileSync(`${folder}/${name}`, 'utf8')) as Case;
-    const [real, scripted] = [await play(incident, { cast: forged }), await play(incident)];
+    const [real, scripted] = [await play(incident, { createFakes: forged }), await play(incident)];
     const essence = ({ outcome, exitCode, cluster, diagnosis, ...rest }: Report) => ({
       ...{ outcome, exitCode, cluster, cause: diagnosis?.cause?.code },
       findings: rest.findings.map(({ code }) => code),
@@ -64,7 +64,7 @@ describe('real incidents', () => {
   });
 });
 
-async function play({ file, scenario }: Case, options: Pick<RehearsalOptions, 'cast'> = {}): Promise<Report> {
+async function play({ file, scenario }: Case, options: Pick<RehearsalOptions, 'createFakes'> = {}): Promise<Report> {
   const example = `${folder}/../../${typeof file === 'string' ? file : ''}`;
   const text = typeof file === 'string' ? readFileSync(example, 'utf8') : stringify(file);
   const { config, diagnostics } = readConfig([{ file: 'muster.yaml', text }]);

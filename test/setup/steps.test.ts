@@ -36,7 +36,7 @@ test('a write is pointed out only if it replaces a file of somebody else', async
 
 test('an unexpected error stops the steps, and reports the installation as unfinished', async () => {
   const steps = [{ run: () => Promise.reject(new Error('the disk is full')) }, { run: () => expect.unreachable() }];
-  await expect(runSteps(steps, { dryRun: false, say: () => undefined })).rejects.toMatchObject({
+  await expect(runSteps(steps, { dryRun: false, printProgress: () => undefined })).rejects.toMatchObject({
     code: 'install-unfinished',
     message: expect.stringContaining('the disk is full') as string,
   });

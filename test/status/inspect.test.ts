@@ -98,7 +98,7 @@ describe('after a boot that failed', () => {
       system: {
         identity,
         notify: lines => Promise.resolve(void told.push(...lines)),
-        tellConsole: line => Promise.resolve(void told.push(line)),
+        writeToSystemConsole: line => Promise.resolve(void told.push(line)),
       },
     });
     expect((await machine.run('up')).code).toBe(78);

@@ -112,7 +112,8 @@ async function validateDaily(resource: Resource, deadline: Milliseconds, node: B
 async function readCacheInputs(resource: Resource, node: BootNode): Promise<unknown> {
   const [cib, cluster] = await Promise.all([node.cib(), clusterOf(node)]);
   const storage = predecessorsOf(resource.id, cib).filter(earlier => pathParameters(earlier).length > 0);
-  const runsHere = ({ id }: Resource) => cluster?.scene.byName.get(id)?.some(whole => isActiveOn(cluster.name, whole));
+  const runsHere = ({ id }: Resource) =>
+    cluster?.snapshot.byName.get(id)?.some(whole => isActiveOn(cluster.name, whole));
   return {
     parameters: [...resource.parameters],
     types: await Promise.all(pathParameters(resource).map(path => node.files.type(path).catch(logError))),
@@ -144,7 +145,9 @@ async function validate(resource: Resource, deadline: Milliseconds, node: BootNo
 export async function checkBans(node: BootNode): Promise<Outcome> {
   const cluster = await clusterOf(node);
   if (cluster === undefined) return notApplicable;
-  const ban = cluster.scene.view.bans.find(({ id, node: host }) => host === cluster.name && id.startsWith('cli-ban-'));
+  const ban = cluster.snapshot.view.bans.find(
+    ({ id, node: host }) => host === cluster.name && id.startsWith('cli-ban-'),
+  );
   if (ban === undefined) return passed;
   return cannotKnow({
     doubt: `whether ${ban.id} is still wanted`,

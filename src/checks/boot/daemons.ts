@@ -10,7 +10,7 @@ import { askOwner, firstLineOf, outputOf } from '../../outlook/owners.ts';
 import type { CommandResult } from '../../ports.ts';
 import { variables } from '../../systemd/environment-file.ts';
 import { valuesOf } from '../../systemd/unit-text.ts';
-import { collect } from '../node-facts.ts';
+import { collect } from '../../lib/flat-map-async.ts';
 import { cannotKnow, failed, notApplicable, passed, type Outcome } from '../outcome.ts';
 import { alarm } from '../result.ts';
 import { trackAsCacheInputs, type BootNode } from './boot-node.ts';

@@ -8,7 +8,8 @@ import { isUnitName } from '../../systemd/unit-name.ts';
 import { settingsIn, valuesOf } from '../../systemd/unit-text.ts';
 import { servicesRunBy } from '../cluster/needs/cluster-owned.ts';
 import { isActiveOn } from '../cluster/resources/resource-list.ts';
-import { collect, type NodeFacts } from '../node-facts.ts';
+import { collect } from '../../lib/flat-map-async.ts';
+import type { NodeFacts } from '../node-facts.ts';
 import { cannotKnow, combine, failed, notApplicable, passed, type Outcome } from '../outcome.ts';
 import { harmsPeers } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
@@ -99,7 +100,7 @@ async function needsClusterStorage(name: string, node: BootNode): Promise<boolea
 async function hasSurvivedProbe({ resource, unit }: ResourceUnit, node: BootNode): Promise<boolean> {
   const cluster = await clusterOf(node);
   if (cluster === undefined || unit.subState !== 'running') return false;
-  if (cluster.scene.byName.get(resource.id)?.some(whole => isActiveOn(cluster.name, whole))) return false;
+  if (cluster.snapshot.byName.get(resource.id)?.some(whole => isActiveOn(cluster.name, whole))) return false;
   return unit.activeEnterAt < (await node.unit(node.lastDaemon)).activeEnterAt;
 }
 

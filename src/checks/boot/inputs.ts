@@ -8,7 +8,8 @@ import { bootUnit } from '../../gate/units.ts';
 import { logFilesOf } from '../../kinds/corosync-quiet.ts';
 import { filesBelow } from '../../outlook/changes.ts';
 import { uncheckedNetwork } from '../../outlook/network/unchecked.ts';
-import { collect, type NodeFacts } from '../node-facts.ts';
+import { collect } from '../../lib/flat-map-async.ts';
+import type { NodeFacts } from '../node-facts.ts';
 import {
   environmentFilesOf,
   isPlainPath,

@@ -4,7 +4,7 @@ import { askCrmMon, withoutNumber, type CrmView } from '../../cluster/crm-mon.ts
 import { readService } from '../cluster/needs/dependencies.ts';
 import { findNeeds } from '../cluster/needs/find-needs.ts';
 import { isMissing, labelOf } from '../cluster/needs/need.ts';
-import { collect } from '../node-facts.ts';
+import { collect } from '../../lib/flat-map-async.ts';
 import { cannotKnow, failed, passedWithLimit, type Outcome } from '../outcome.ts';
 import type { Judged } from '../result.ts';
 import type { BootNode } from './boot-node.ts';
@@ -68,7 +68,7 @@ export async function absentPredecessors(id: string, node: BootNode): Promise<Re
 async function filterNotRunningHere(resources: readonly Resource[], node: BootNode): Promise<Resource[]> {
   const cluster = await clusterOf(node);
   if (cluster === undefined) return [...resources];
-  const running = resources.filter(({ id }) => runsOn(cluster.name, id, cluster.scene.view));
+  const running = resources.filter(({ id }) => runsOn(cluster.name, id, cluster.snapshot.view));
   if (running.length === 0) return [...resources];
 
   // The resource may have left, and taken its files along, while muster looked for them.

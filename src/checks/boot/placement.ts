@@ -30,7 +30,7 @@ export function resourcesForThisNode(node: BootNode): Promise<Resource[]> {
       (await node.cib())?.resources.filter(({ isDisabled, isInBundle }) => !isDisabled && !isInBundle) ?? [];
     const cluster = await clusterOf(node);
     if (cluster === undefined) return enabled;
-    return enabled.filter(({ id }) => listAllowedHosts(id, cluster.scene).some(({ name }) => name === cluster.name));
+    return enabled.filter(({ id }) => listAllowedHosts(id, cluster.snapshot).some(({ name }) => name === cluster.name));
   });
 }
 
@@ -47,14 +47,14 @@ export async function softenUnlessReliedOn(outcome: Outcome, id: string, node: B
   return combine(outcome.results.filter(isFinding).map(({ message }) => cannotKnow(message)));
 }
 
-function isReliedOn(id: string, { scene, name }: LocalScene): boolean {
+function isReliedOn(id: string, { snapshot, name }: LocalScene): boolean {
   // A node that only votes stays in standby, and lacks the software.
-  if (scene.hosts.every(host => host.name !== name || isInStandby(host))) return false;
+  if (snapshot.hosts.every(host => host.name !== name || isInStandby(host))) return false;
 
   // A resource that is down after a failure has its own warning, and must not block every reboot.
-  const [resource] = scene.byName.get(id) ?? [];
+  const [resource] = snapshot.byName.get(id) ?? [];
   if (!resource?.runsNowhere) return true;
-  return scene.hosts.every(host => barringFailure(resource, host, scene) === undefined);
+  return snapshot.hosts.every(host => barringFailure(resource, host, snapshot) === undefined);
 }
 
 export function predecessorsOf(id: string, cib: Cib | undefined): Resource[] {
@@ -69,17 +69,17 @@ export function predecessorsOf(id: string, cib: Cib | undefined): Resource[] {
 export async function mayRunOnPeer({ id }: Resource, node: BootNode): Promise<boolean> {
   const cluster = await clusterOf(node);
   if (cluster === undefined) return ((await node.cib())?.nodes.length ?? 0) > 1;
-  return listAllowedHosts(id, cluster.scene).some(({ name }) => name !== cluster.name);
+  return listAllowedHosts(id, cluster.snapshot).some(({ name }) => name !== cluster.name);
 }
 
-function listAllowedHosts(id: string, scene: Scene): CrmNode[] {
-  const [resource] = scene.byName.get(id) ?? [];
-  if (resource === undefined || needsDisabled(resource, scene)) return [];
-  return scene.hosts.filter(host => isMeantFor(host, resource, scene));
+function listAllowedHosts(id: string, snapshot: Scene): CrmNode[] {
+  const [resource] = snapshot.byName.get(id) ?? [];
+  if (resource === undefined || needsDisabled(resource, snapshot)) return [];
+  return snapshot.hosts.filter(host => isMeantFor(host, resource, snapshot));
 }
 
-function needsDisabled(resource: WholeResource, scene: Scene): boolean {
+function needsDisabled(resource: WholeResource, snapshot: Scene): boolean {
   const needed = new Set([resource]);
-  for (const dependent of needed) for (const [primary] of primariesOf(dependent, scene)) needed.add(primary);
+  for (const dependent of needed) for (const [primary] of primariesOf(dependent, snapshot)) needed.add(primary);
   return [...needed].some(({ isDisabled }) => isDisabled);
 }

@@ -5,7 +5,7 @@
 import { fstabPath } from '../../cluster/fstab.ts';
 import { fstabOf, ofEveryBoot } from '../../outlook/mounts.ts';
 import { isUnitName, pathOfUnit } from '../../systemd/unit-name.ts';
-import { collect } from '../node-facts.ts';
+import { collect } from '../../lib/flat-map-async.ts';
 import { cannotKnow, failed, notApplicable, passed, type Outcome } from '../outcome.ts';
 import { alarm } from '../result.ts';
 import type { BootNode } from './boot-node.ts';

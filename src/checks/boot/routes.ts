@@ -9,7 +9,7 @@ import {
   type SavedSettings,
 } from '../../outlook/network/saved-settings.ts';
 import { askOwner } from '../../outlook/owners.ts';
-import { collect } from '../node-facts.ts';
+import { collect } from '../../lib/flat-map-async.ts';
 import type { BootNode } from './boot-node.ts';
 
 interface NextHop {

@@ -10,7 +10,8 @@ import { pathOfUnit } from '../../systemd/unit-name.ts';
 import { isBelow, type Provided } from '../cluster-provides.ts';
 import { providedOn } from '../cluster/needs/cluster-owned.ts';
 import { readMount } from '../cluster/needs/mounts.ts';
-import { collect, type NodeFacts } from '../node-facts.ts';
+import { collect } from '../../lib/flat-map-async.ts';
+import type { NodeFacts } from '../node-facts.ts';
 import {
   cannotKnow,
   combine,

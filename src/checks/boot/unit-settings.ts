@@ -5,7 +5,7 @@ import { askOwner } from '../../outlook/owners.ts';
 import { pathOutlook } from '../../outlook/paths.ts';
 import { isUp } from '../../systemd/systemd.ts';
 import { settingsIn, valuesOf } from '../../systemd/unit-text.ts';
-import { collect } from '../node-facts.ts';
+import { collect } from '../../lib/flat-map-async.ts';
 import { cannotKnow, combine, failed, notApplicable, passed, type Outcome } from '../outcome.ts';
 import { alarm } from '../result.ts';
 import type { BootNode } from './boot-node.ts';

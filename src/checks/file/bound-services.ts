@@ -4,7 +4,8 @@ import { awaitedUnits } from '../../config/prerequisite-units.ts';
 import { boundPrerequisites } from '../../gate/needed-units.ts';
 import { shellQuote } from '../../lib/shell.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { collect, type NodeFacts } from '../node-facts.ts';
+import { collect } from '../../lib/flat-map-async.ts';
+import type { NodeFacts } from '../node-facts.ts';
 
 export function checkBoundServices(node: NodeFacts): Promise<Finding[]> {
   const awaited = awaitedUnits(node.config, { beforeCorosync: true });

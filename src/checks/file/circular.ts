@@ -12,7 +12,8 @@ import { daemonSettings, noSettings } from '../../systemd/environment-file.ts';
 import { mountUnitName } from '../../systemd/unit-name.ts';
 import { startersOf } from '../../systemd/systemd.ts';
 import { clusterProvides, isBelow, readDrbd, type Provided } from '../cluster-provides.ts';
-import { collect, factsOfThoseDown, type NodeFacts } from '../node-facts.ts';
+import { collect } from '../../lib/flat-map-async.ts';
+import { factsOfThoseDown, type NodeFacts } from '../node-facts.ts';
 
 const neverMet = 'muster starts the cluster after its prerequisites, so this one cannot be met at boot';
 

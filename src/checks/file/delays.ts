@@ -12,7 +12,8 @@ import { formatDuration, parseDuration, writeDuration, type Milliseconds } from 
 import { shellQuote } from '../../lib/shell.ts';
 import { joinNames, mostNamed, shortList } from '../../lib/text.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { collect, type NodeFacts } from '../node-facts.ts';
+import { collect } from '../../lib/flat-map-async.ts';
+import type { NodeFacts } from '../node-facts.ts';
 
 /**
  * Reports programs and services that run after corosync has started but before pacemaker. During that time the node

@@ -2,7 +2,8 @@
 import { decodeText, largestFile } from '../../config/source-text.ts';
 import { joinNames, mostNamed } from '../../lib/text.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { collect, type NodeFacts } from '../node-facts.ts';
+import { collect } from '../../lib/flat-map-async.ts';
+import type { NodeFacts } from '../node-facts.ts';
 
 /**
  * Matches the header comment that `muster init` 0.1.0 or 0.2.0 wrote into muster.yaml, wherever its lines are wrapped.

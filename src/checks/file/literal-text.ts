@@ -11,7 +11,8 @@ import { canonicalAddress } from '../../lib/ip-address.ts';
 import { redact, redactFileText, redactWords } from '../../lib/redact.ts';
 import { quote } from '../../lib/terminal-text.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { collect, type NodeFacts } from '../node-facts.ts';
+import { collect } from '../../lib/flat-map-async.ts';
+import type { NodeFacts } from '../node-facts.ts';
 import { habitInCommand, habitInName, type Habit } from './shell-habits.ts';
 
 interface Mistake {

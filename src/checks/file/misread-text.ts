@@ -8,7 +8,8 @@ import { logError } from '../../lib/debug-log.ts';
 import { misreading } from '../../lib/saved-text.ts';
 import type { Finding } from '../../messages/findings.ts';
 import { drbdFiles } from '../cluster-provides.ts';
-import { collect, type NodeFacts } from '../node-facts.ts';
+import { collect } from '../../lib/flat-map-async.ts';
+import type { NodeFacts } from '../node-facts.ts';
 
 /** Reports comments of the prerequisites file that are in an old encoding, such as Latin-1. */
 export function checkComments({ config }: NodeFacts): Finding[] {

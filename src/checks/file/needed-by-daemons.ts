@@ -7,7 +7,8 @@ import { shellQuote } from '../../lib/shell.ts';
 import type { Finding } from '../../messages/findings.ts';
 import { daemonSettings } from '../../systemd/environment-file.ts';
 import { isUp } from '../../systemd/systemd.ts';
-import { collect, type NodeFacts } from '../node-facts.ts';
+import { collect } from '../../lib/flat-map-async.ts';
+import type { NodeFacts } from '../node-facts.ts';
 
 export async function checkNeededByDaemons(node: NodeFacts): Promise<Finding[]> {
   const daemons = await Promise.all(clusterDaemons.filter(unit => node.services.includes(unit)).map(node.unit));

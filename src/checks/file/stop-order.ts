@@ -8,7 +8,8 @@ import type { Finding } from '../../messages/findings.ts';
 import type { Files } from '../../ports.ts';
 import type { UnitState } from '../../systemd/systemd.ts';
 import { isUnitName } from '../../systemd/unit-name.ts';
-import { stopsAfter, waysFrom, type NodeFacts } from '../node-facts.ts';
+import { stopsAfter, waysFrom } from '../unit-order.ts';
+import type { NodeFacts } from '../node-facts.ts';
 import { notLoaded, removeOrder, startedLater } from './units.ts';
 
 /**

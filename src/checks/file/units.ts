@@ -11,7 +11,9 @@ import type { Finding } from '../../messages/findings.ts';
 import { startersOf, type UnitFacts } from '../../systemd/systemd.ts';
 import { toPullIn, unmetKernelCondition, whyKeptByKernel, whyNotLoaded } from '../../systemd/failures.ts';
 import { clusterProvides } from '../cluster-provides.ts';
-import { collect, factsOfThoseDown, waysFrom, type NodeFacts } from '../node-facts.ts';
+import { collect } from '../../lib/flat-map-async.ts';
+import { factsOfThoseDown, type NodeFacts } from '../node-facts.ts';
+import { waysFrom } from '../unit-order.ts';
 import { cannotKnowEffect, combine, passed, type Outcome } from '../outcome.ts';
 import { chooseRole, mixesRoles } from './unlisted-daemons.ts';
 

@@ -16,7 +16,8 @@ import { isAddressOf, readListeners } from '../../outlook/listeners.ts';
 import type { Commands } from '../../ports.ts';
 import { unitOfProcess } from '../../systemd/process-unit.ts';
 import type { UnitState } from '../../systemd/systemd.ts';
-import { collect, type NodeFacts } from '../node-facts.ts';
+import { collect } from '../../lib/flat-map-async.ts';
+import type { NodeFacts } from '../node-facts.ts';
 import { startedLater } from './units.ts';
 
 type Server = { readonly host: string; readonly port: number };

@@ -7,7 +7,9 @@ import { walk, type Ways } from '../../lib/graph.ts';
 import { shellQuote } from '../../lib/shell.ts';
 import type { Finding } from '../../messages/findings.ts';
 import { startersOf } from '../../systemd/systemd.ts';
-import { collect, waysFrom, type NodeFacts } from '../node-facts.ts';
+import { collect } from '../../lib/flat-map-async.ts';
+import { waysFrom } from '../unit-order.ts';
+import type { NodeFacts } from '../node-facts.ts';
 
 /**
  * Matches the standard targets that a boot reaches (systemd.special(7)). A unit that one of them wants starts at boot.

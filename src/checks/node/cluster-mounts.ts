@@ -5,7 +5,9 @@ import { clusterDaemons } from '../../cluster/units.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { shortList } from '../../lib/text.ts';
 import type { Finding } from '../../messages/findings.ts';
-import { collect, waysFrom, type NodeFacts } from '../node-facts.ts';
+import { collect } from '../../lib/flat-map-async.ts';
+import { waysFrom } from '../unit-order.ts';
+import type { NodeFacts } from '../node-facts.ts';
 
 const remoteFs = 'remote-fs.target';
 

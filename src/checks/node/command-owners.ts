@@ -5,7 +5,8 @@ import { realOf } from '../../kinds/concealed.ts';
 import { leavesOf, type ConditionSpec } from '../../kinds/spec.ts';
 import type { Finding } from '../../messages/findings.ts';
 import { searchPath } from '../../ports.ts';
-import { collect, type NodeFacts } from '../node-facts.ts';
+import { collect } from '../../lib/flat-map-async.ts';
+import type { NodeFacts } from '../node-facts.ts';
 
 /** These programs run what their arguments name, with the same rights. */
 const runsArgument = /(^|\/)((ba|da|k|z)?sh|python[\d.]*|perl|ruby|node|env|timeout|nice|nohup)$/;

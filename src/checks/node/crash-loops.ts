@@ -9,7 +9,7 @@ import type { Ports } from '../../ports.ts';
 import { isInactive, restartIsDue } from '../../systemd/systemd.ts';
 import { unitType } from '../../systemd/unit-name.ts';
 import type { BootNode } from '../boot/boot-node.ts';
-import { collect } from '../node-facts.ts';
+import { collect } from '../../lib/flat-map-async.ts';
 import { cannotKnowEffect, combine, type Outcome } from '../outcome.ts';
 
 type CrashPorts = Pick<Ports, 'systemd' | 'clock'>;

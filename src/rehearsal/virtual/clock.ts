@@ -15,7 +15,7 @@ export interface VirtualClock extends Clock {
    * Advances the simulated time from timer to timer until `isOver` returns true. Resolves with false if the timers run
    * out first, or if that would take longer than `atMost`. Meanwhile `setTimeout` follows this clock.
    */
-  goOn(isOver: () => boolean, atMost?: Milliseconds): Promise<boolean>;
+  advanceUntil(isOver: () => boolean, atMost?: Milliseconds): Promise<boolean>;
   /**
    * Advances the clock until `promise` settles, and settles the same way. Throws if no timer is left that could settle
    * it.
@@ -79,7 +79,7 @@ export function createVirtualClock(startedAt: Date): VirtualClock {
     }
   }
 
-  async function goOn(isOver: () => boolean, atMost = longestRun): Promise<boolean> {
+  async function advanceUntil(isOver: () => boolean, atMost = longestRun): Promise<boolean> {
     const until = now + atMost;
     const restoreTimers = replaceTimers(schedule);
     try {
@@ -100,10 +100,18 @@ export function createVirtualClock(startedAt: Date): VirtualClock {
   async function run<Value>(promise: Promise<Value>): Promise<Value> {
     let settled = false;
     void promise.catch(logError).then(() => (settled = true));
-    return (await goOn(() => settled)) ? promise : fail(deadlock(now, timers));
+    return (await advanceUntil(() => settled)) ? promise : fail(deadlock(now, timers));
   }
 
-  return { now: () => now, wallTime: () => new Date(startedAt.getTime() + now), timers, sleep, schedule, goOn, run };
+  return {
+    now: () => now,
+    wallTime: () => new Date(startedAt.getTime() + now),
+    timers,
+    sleep,
+    schedule,
+    advanceUntil,
+    run,
+  };
 }
 
 /**

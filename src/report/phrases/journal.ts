@@ -1,5 +1,5 @@
 /** Puts each event of a run into words, for the journal, plain output and the live view. */
-import { noCause } from '../../cluster/evidence.ts';
+import { noCause } from '../../cluster/remedies.ts';
 import { corosync } from '../../cluster/units.ts';
 import type { AnnouncedPrerequisite, RunEvent, SkipCause } from '../../engine/event.ts';
 import { describeBypass, startedOutside } from '../../engine/outside-start.ts';

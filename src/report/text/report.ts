@@ -3,7 +3,8 @@
  * of importance.
  */
 import { stripVTControlCharacters } from 'node:util';
-import { noCause, type Diagnosis } from '../../cluster/evidence.ts';
+import { noCause } from '../../cluster/remedies.ts';
+import type { Diagnosis } from '../../cluster/evidence.ts';
 import { formatDuration, type Milliseconds } from '../../lib/duration.ts';
 import { count, joinNames } from '../../lib/text.ts';
 import { factOf } from '../../systemd/failures.ts';

@@ -1,5 +1,5 @@
 /** Keeps the muster.yaml that `muster init` writes short, even for a cluster with hundreds of file systems. */
-import { mostMatches } from '../../kinds/path.ts';
+import { mostMatches } from '../../kinds/path-pattern.ts';
 import { count, joinNames, mostNamed } from '../../lib/text.ts';
 import { keyOf, limits, nameFrom, thingOf, type Part, type Proposal } from './proposal.ts';
 

@@ -88,7 +88,7 @@ async function explainSuspects(
   const listed = await ports.systemd.list([...awaitedUnits(input.config)]);
   const realNames = new Map(listed.map(({ name, id }) => [name, id]));
   const bootTime = wallTimeOf(0, ports.clock);
-  const recorded = cluster.scene.cib.failedStarts.map(start => ({ ...start, at: start.at - bootTime }));
+  const recorded = cluster.snapshot.cib.failedStarts.map(start => ({ ...start, at: start.at - bootTime }));
   return explainNeeds(needs, { ...input, ...cluster, realNames, startedAt, failedStarts: [...recorded, ...logged] });
 }
 

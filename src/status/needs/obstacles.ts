@@ -63,7 +63,7 @@ export function explainNeeds(needs: readonly Need[], context: NeedsContext): Obs
 const cibResolution: Milliseconds = 1000;
 
 function assessNeed(need: Need, context: NeedsContext): Problem {
-  const { scene, name, startedAt, failedStarts } = context;
+  const { snapshot, name, startedAt, failedStarts } = context;
   const until = lateUntil(need, startedAt) ?? -Infinity;
   const meanwhile = failedStarts.filter(
     ({ node, at }) => node === name && at > startedAt - cibResolution && at < until,
@@ -71,7 +71,7 @@ function assessNeed(need: Need, context: NeedsContext): Problem {
   const isRequired = ({ id }: WholeResource) => need.requiredBy.includes(id);
   const isGivenUp = isMissing(need) && !isStarting(need);
 
-  const users = scene.resources.filter(
+  const users = snapshot.resources.filter(
     resource => need.resources.includes(resource.id) && isWantedHere(resource, context),
   );
   const hindered = isGivenUp ? users.filter(isRequired) : users;
@@ -83,15 +83,16 @@ function assessNeed(need: Need, context: NeedsContext): Problem {
 const isStarting = ({ unit }: Need): boolean => unit.activeState === 'activating' || unit.job !== undefined;
 
 /** False if an administrator keeps the resource stopped, unmanaged or away from this node. */
-function isWantedHere(resource: WholeResource, { scene, name }: LocalScene): boolean {
-  const host = scene.hosts.find(node => node.name === name);
-  if (host === undefined || isInStandby(host) || host.maintenance || !isMeantFor(host, resource, scene)) return false;
+function isWantedHere(resource: WholeResource, { snapshot, name }: LocalScene): boolean {
+  const host = snapshot.hosts.find(node => node.name === name);
+  if (host === undefined || isInStandby(host) || host.maintenance || !isMeantFor(host, resource, snapshot))
+    return false;
   if (resource.instances.some(({ managed }) => !managed)) return false;
-  if (factsOf(resource, scene.bans).some(({ node, id }) => node === name && id.startsWith('cli-'))) return false;
+  if (factsOf(resource, snapshot.bans).some(({ node, id }) => node === name && id.startsWith('cli-'))) return false;
 
   const chain = new Set([resource]);
-  for (const member of chain) for (const [primary] of primariesOf(member, scene)) chain.add(primary);
-  return ![...chain].some(member => isMeantToStop(member, scene));
+  for (const member of chain) for (const [primary] of primariesOf(member, snapshot)) chain.add(primary);
+  return ![...chain].some(member => isMeantToStop(member, snapshot));
 }
 
 /** A late unit stays a problem until the file waits for it and the failures are cleaned up. */

@@ -101,12 +101,12 @@ export function node({ system: changed, console, tree, own, ...options }: NodeOp
       locks.set(path, holder);
       return Promise.resolve({ acquired: true, release: () => void locks.delete(path) });
     },
-    tellConsole: () => Promise.resolve(),
+    writeToSystemConsole: () => Promise.resolve(),
     notify: undefined,
     // The copy proves that the request can pass to a real child process.
     runChecksInChild: (request, onChecked, signal) =>
       runChecks(structuredClone(request), { ...systemFor(pid).host, systemd: world.systemd }, onChecked, signal),
-    giveSign: () => undefined,
+    writeHeartbeat: () => undefined,
     program: () => ({ form: 'bundle', bundle: '/opt/muster/muster.mjs', runtime: '/opt/node/bin/node' }),
     stopOnSignals: stop => {
       world.stop = stop;

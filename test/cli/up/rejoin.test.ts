@@ -72,11 +72,11 @@ describe('muster up on a node that crashed', () => {
 
   test('writes to the system console only at boot', async () => {
     const lines: string[] = [];
-    const tellConsole = (line: string) => Promise.resolve(void lines.push(line));
-    await crashed({ system: { tellConsole } }).run('up');
+    const writeToSystemConsole = (line: string) => Promise.resolve(void lines.push(line));
+    await crashed({ system: { writeToSystemConsole } }).run('up');
     expect(lines).toEqual([]);
     const identity = () => ({ host: 'n1', bootId, trigger: 'boot' as const, pid: 401, version: '0.1.0' });
-    await crashed({ system: { tellConsole, identity } }).run('up');
+    await crashed({ system: { writeToSystemConsole, identity } }).run('up');
     expect(lines.join('\n')).toMatch(/^muster: held: [^]*\nthen:\n +muster release\n/);
   });
 

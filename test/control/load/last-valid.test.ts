@@ -10,7 +10,7 @@ const dropIn = '/etc/muster/muster.d/10-more.yaml';
 function machine(options: { readonly file?: string } = {}) {
   const tree = memoryTree();
   const told: string[] = [];
-  const common = { tellConsole: (line: string) => Promise.resolve(void told.push(line)) };
+  const common = { writeToSystemConsole: (line: string) => Promise.resolve(void told.push(line)) };
   let trigger: 'boot' | 'manual' = 'manual';
   const identity = () => ({ host: 'n1', bootId: 'b', trigger, pid: 401, version: '0.1.0' });
   const testNode = node({ ...options, tree, system: { ...common, identity } });

@@ -24,7 +24,7 @@ function watchedNode(console: NodeOptions['console'] = { errIsJournal: true }) {
     console,
     system: {
       identity: () => ({ host: 'n1', bootId: 'b', trigger, pid: 401, version: '0.1.0' }),
-      tellConsole: line => Promise.resolve(void told.push(line)),
+      writeToSystemConsole: line => Promise.resolve(void told.push(line)),
       notify: lines => Promise.resolve(void told.push(...lines)),
       stopOnSignals: (_, onHangup) => (hangUp = onHangup),
     },

@@ -14,9 +14,8 @@ export interface Text {
 export function textsOfSources(): Text[] {
   const files = readdirSync(`${root}src`, { recursive: true, encoding: 'utf8' });
   return files
-    .filter(file => file.endsWith('.ts') && !/^rehearsal\/virtual\/|completion-|markup\.ts$/.test(file))
-    .flatMap(file => textsOf(`src/${file}`))
-    .concat(['scripts/man.ts', 'scripts/json-schema.ts'].flatMap(textsOf));
+    .filter(file => file.endsWith('.ts') && !/^commands\/rehearse\/virtual\/|completion-|markup\.ts$/.test(file))
+    .flatMap(file => textsOf(`src/${file}`));
 }
 
 function textsOf(path: string): Text[] {

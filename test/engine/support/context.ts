@@ -26,7 +26,7 @@ export function contextOf({ clock, systemd, ...changes }: Changes = {}): RunCont
   return {
     config: configOf({}),
     ports,
-    examiner: { diagnose, findObstacles: () => Promise.resolve([]) },
+    advisor: { diagnose, findObstacles: () => Promise.resolve([]) },
     identity: { host: 'n1', bootId: 'boot', trigger: 'manual', pid: 1, version: '1' },
     firstDeadline: 600_000,
     dryRun: false,

@@ -125,7 +125,7 @@ export async function play(schedule: Schedule): Promise<Played> {
     run({
       config: configOf(schedule),
       ports: watchful.ports,
-      examiner: { diagnose, findObstacles },
+      advisor: { diagnose, findObstacles },
       identity: identityOf(schedule),
       dryRun: schedule.dryRun ?? false,
       lastOwnStop: ms(schedule.lastOwnStop ?? '0s'),
@@ -143,7 +143,7 @@ export async function play(schedule: Schedule): Promise<Played> {
         world.stop = stop;
         world.adminRequests = adminRequests;
       },
-      ...(schedule.findings ? { findings: () => schedule.findings?.(world) ?? Promise.resolve([]) } : {}),
+      ...(schedule.findings ? { checkSetUp: () => schedule.findings?.(world) ?? Promise.resolve([]) } : {}),
     }),
     { describe: () => told.slice(-5).join('; ') },
   );

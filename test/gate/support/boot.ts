@@ -1,7 +1,7 @@
 /** A virtual node at the moment of its boot at which the jobs of the enabled cluster wait behind the shut gate. */
 import { bootLink, enabledMark } from '../../../src/gate/enabled.ts';
 import { readParked } from '../../../src/gate/parked-list.ts';
-import type { Sign } from '../../../src/gate/signs-of-life.ts';
+import type { Sign } from '../../../src/gate/heartbeat-file.ts';
 import { secondStandInOf, standInOf } from '../../../src/gate/stand-ins.ts';
 import { bootTarget, bootUnit, gateUnit, requestedTarget, unparkUnit, waitingTarget } from '../../../src/gate/units.ts';
 import { clusterDaemons, corosync, pacemaker, pcsd } from '../../../src/cluster/units.ts';
@@ -95,7 +95,7 @@ export async function boot({ enabled = [], gated = [], units = [], ...options }:
     ],
     system: {
       identity: () => ({ host: 'n1', bootId, trigger: booted.trigger, pid, version: '0.3.0' }),
-      giveSign: (sign: Sign) => void signs.push(`${seconds(clock.now())} ${sign}`),
+      writeHeartbeat: (sign: Sign) => void signs.push(`${seconds(clock.now())} ${sign}`),
       ...options.system,
     },
   });

@@ -41,7 +41,7 @@ export function withControls(clock: plain.VirtualClock): VirtualClock {
   }
 
   async function reach(isOver: () => boolean, { atMost, describe }: RunLimits = {}): Promise<void> {
-    if (await drive(() => clock.goOn(isOver, atMost))) return;
+    if (await drive(() => clock.advanceUntil(isOver, atMost))) return;
     throw new Error(`virtual clock: ${plain.deadlock(clock.now(), clock.timers)}${describe ? `: ${describe()}` : ''}`);
   }
 
@@ -50,7 +50,7 @@ export function withControls(clock: plain.VirtualClock): VirtualClock {
     advance: duration =>
       drive(async () => {
         clock.schedule(duration, arrive);
-        await clock.goOn(() => false, duration);
+        await clock.advanceUntil(() => false, duration);
       }),
     async run(promise, limits) {
       let settled = false;

@@ -37,7 +37,7 @@ export function forged(stage: VirtualNode): FakePorts {
   for (const { unit, ready } of config.services)
     if (unit === 'pacemaker_remote.service' && !ready)
       whileActive(unit, scenario.services.get(unit)?.ready ?? 0, remotePort(props), stage);
-  return { config, ports: { ...host, systemd }, examiner: { diagnose, findObstacles } };
+  return { config, ports: { ...host, systemd }, advisor: { diagnose, findObstacles } };
 }
 
 function rehearsable(file: Config): Config {

@@ -251,8 +251,8 @@ export function createVirtualNetwork(clock: Clock): VirtualNetwork {
     return takes > timeout ? timedOut : answerOf(script.connection, name);
   }
 
-  async function knock(
-    ...[{ address, port, from }, timeout, signal]: Parameters<Network['knock']>
+  async function probeUdp(
+    ...[{ address, port, from }, timeout, signal]: Parameters<Network['probeUdp']>
   ): Promise<NetworkFailure> {
     signal.throwIfAborted();
     const reasonCode = absent.has(from) ? 'no-local-address' : (udpPorts.get(`${address}:${port}`) ?? 'silent');
@@ -290,7 +290,7 @@ export function createVirtualNetwork(clock: Clock): VirtualNetwork {
 
   return {
     connect,
-    knock,
+    probeUdp,
     getLocal,
     get,
     resolve,

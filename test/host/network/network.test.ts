@@ -191,11 +191,11 @@ it('a UDP probe gets no answer from an open port, and is refused by a closed one
   const target = { address: '127.0.0.1', port: socket.address().port };
 
   const received = once(socket, 'message');
-  expect(await hostNetwork.knock(target, 200, duringTest())).toMatchObject({ reasonCode: 'silent' });
+  expect(await hostNetwork.probeUdp(target, 200, duringTest())).toMatchObject({ reasonCode: 'silent' });
   expect((await received)[0]).toHaveLength(0);
 
   await once(socket.close(), 'close');
-  expect(await hostNetwork.knock(target, limit, duringTest())).toMatchObject({ reasonCode: 'refused' });
+  expect(await hostNetwork.probeUdp(target, limit, duringTest())).toMatchObject({ reasonCode: 'refused' });
 });
 
 it('a UDP probe comes from the given address, and fails if this machine lacks it', async () => {
@@ -204,9 +204,9 @@ it('a UDP probe comes from the given address, and fails if this machine lacks it
   const target = { address: '127.0.0.1', port: socket.address().port };
 
   const received = once(socket, 'message');
-  await hostNetwork.knock({ ...target, from: '127.0.0.2' }, 200, duringTest());
+  await hostNetwork.probeUdp({ ...target, from: '127.0.0.2' }, 200, duringTest());
   expect((await received)[1]).toMatchObject({ address: '127.0.0.2' });
 
-  const answer = await hostNetwork.knock({ ...target, from: '203.0.113.77' }, limit, duringTest());
+  const answer = await hostNetwork.probeUdp({ ...target, from: '203.0.113.77' }, limit, duringTest());
   expect(answer).toMatchObject({ reasonCode: 'no-local-address' });
 });

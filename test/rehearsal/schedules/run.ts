@@ -38,7 +38,7 @@ exit(details.failed ? 1 : 0);
 async function whatIsWrong(generated: Schedule): Promise<string | undefined> {
   const config = configOf(generated);
   const { scenario } = generated;
-  const rehearsal = await rehearse(config, scenario, { ...options, cast: forged });
+  const rehearsal = await rehearse(config, scenario, { ...options, createFakes: forged });
   const outcome = rehearsal.report.outcome ?? 'none';
   outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + 1);
   for (const [law, breach] of Object.entries(laws)) {

@@ -16,7 +16,7 @@ export function configOf(text: string): Config {
 export async function play(
   file: string,
   scenario = '',
-  options: Pick<RehearsalOptions, 'cast'> = {},
+  options: Pick<RehearsalOptions, 'createFakes'> = {},
 ): Promise<Rehearsal> {
   const config = configOf(file);
   const read = readScenario({ file: 'scenario.yaml', text: `scenario: 1\n${scenario}` }, config);

@@ -13,6 +13,6 @@ test('a failed start fails the job of a unit that requires it', async () => {
   const results: string[] = [];
   manager.on('removed', (_, result) => results.push(result));
   manager.request('start', manager.known('b.service'));
-  await clock.goOn(() => false);
+  await clock.advanceUntil(() => false);
   expect(results).toEqual(['failed', 'dependency']);
 });

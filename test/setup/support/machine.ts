@@ -96,7 +96,7 @@ export function machine(others: Readonly<Record<string, FakeUnit>> = {}) {
     },
     program,
     dryRun,
-    say: line => void lines.push(line),
+    printProgress: line => void lines.push(line),
   });
   const run = async (verb: (context: InstallContext) => Promise<unknown>, dryRun = false): Promise<string[]> => {
     lines.length = 0;

@@ -31,7 +31,7 @@ export const newerDirectives: Readonly<Record<string, { readonly since: number; 
     without: 'systemd sends SIGTERM when the time is up, and muster starts again',
   },
   ActivationPolicy: { since: 248, without: 'nothing is missing, because muster only reads it in files of networkd' },
-  OnSuccess: { since: 249, without: 'a unit gets no second stand-in, and docs/install.md states the price' },
+  OnSuccess: { since: 249, without: 'a unit gets no second stand-in, and docs/boot.md states the limit' },
   OnSuccessJobMode: { since: 249, without: 'nothing is missing, because muster writes it only with OnSuccess=' },
   Upholds: { since: 249, without: 'nothing is missing, because docs/design.md only says why muster does not use it' },
 };

@@ -36,7 +36,7 @@ function explain({
   const cluster = { resources: service('app'), shown: runs('app', 'n2'), ...changes };
   const need = { unit: { ...plainUnit('helper.service'), ...unit }, mount: undefined, resources: ['app'], requiredBy };
   return explainNeeds([need], {
-    scene: sceneOf(viewOf(cluster), readLiveCib(cibOf(cluster))!),
+    snapshot: sceneOf(viewOf(cluster), readLiveCib(cibOf(cluster))!),
     name: 'n1',
     realNames: new Map(['helper.service', 'alias.service'].map(name => [name, 'helper.service'])),
     config: config(file),

@@ -19,7 +19,7 @@ prerequisites:
 const hooks = { ready: 'load-balancer-in.service', trouble: 'tell-the-operator.service' };
 
 async function addHooks(node: LabNode): Promise<void> {
-  const page = readFileSync(`${import.meta.dirname}/../../../docs/install.md`, 'utf8');
+  const page = readFileSync(`${import.meta.dirname}/../../../docs/tasks.md`, 'utf8');
   const [, path = '', dropIn = ''] = /```ini\n# (\S+)\n(.*?)```/s.exec(page) ?? [];
   await node.write(path, dropIn);
   for (const unit of Object.values(hooks))

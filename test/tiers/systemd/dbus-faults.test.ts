@@ -226,7 +226,7 @@ describe('without a bus that works', () => {
   afterEach(() => rm(directory, { recursive: true }));
 
   const connect = (first: number) =>
-    connectSystemd({ bus: 'user', address: `unix:path=${path}`, patience: { first, later: 25_000 } });
+    connectSystemd({ bus: 'user', address: `unix:path=${path}`, timeouts: { first, later: 25_000 } });
   const listen = async (accept: (socket: Socket) => void): Promise<Server> => {
     const server = createServer(accept);
     await new Promise<void>(resolve => server.listen(path, resolve));

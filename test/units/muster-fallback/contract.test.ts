@@ -3,14 +3,14 @@ import { readdirSync } from 'node:fs';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { spareFinishedOneshots } from '../../../src/gate/finished-oneshots.ts';
 import { readParked, writeList, writeParked, type ParkedUnit, type Role } from '../../../src/gate/parked-list.ts';
-import type { Sign } from '../../../src/gate/signs-of-life.ts';
+import type { Sign } from '../../../src/gate/heartbeat-file.ts';
 import { requestedTarget, runFolder, unparkUnit } from '../../../src/gate/units.ts';
 import { writeWaitRecord } from '../../../src/gate/wait-record.ts';
 import { corosync } from '../../../src/cluster/units.ts';
-import type { Operator } from '../../../src/control/operator.ts';
+import type { Call } from '../../../src/cli/call.ts';
 import { takeLock } from '../../../src/control/take-lock.ts';
 import { createRejoinGuard, guardFolder, type RejoinGuard } from '../../../src/engine/guard.ts';
-import { acquireLock } from '../../../src/host/system.ts';
+import { acquireLock } from '../../../src/host/lock.ts';
 import type { Ports } from '../../../src/ports.ts';
 import { boot } from '../../gate/support/boot.ts';
 import { config } from '../../checks/support/node.ts';
@@ -25,7 +25,7 @@ import {
   escapedMount,
   fallBack,
   gateJob,
-  giveSign,
+  writeHeartbeat,
   idleNode,
   list,
   musterEnds,
@@ -121,7 +121,7 @@ test('the lock leaves the services of the file to a `muster up` by hand, for as 
     lock: (path: string, holder: string) => acquireLock(node.root + path, holder),
   };
   const caller = { system, runtime: runFolder, host: { clock: { wallTime: () => new Date(0) } } };
-  const lock = await takeLock(caller as unknown as Operator, 'up');
+  const lock = await takeLock(caller as unknown as Call, 'up');
   onTestFinished(() => lock.release());
   node.write('/proc/4711/stat', '');
   expect(node.run('unpark').started).toEqual([]);
@@ -138,7 +138,7 @@ test.each<[Sign, string, Run['status']]>([
   const node = parkedNode();
   if (state === 'running') musterRuns(node);
   else musterExits(node, state);
-  giveSign(node, sign);
+  writeHeartbeat(node, sign);
   expect(fallBack(node).status).toBe(status);
 });
 

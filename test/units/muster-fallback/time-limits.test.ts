@@ -1,12 +1,12 @@
 /** How long the watcher waits for muster, and what that wait costs. */
 import { describe, expect, test } from 'vitest';
-import { lifePath, type Sign } from '../../../src/gate/signs-of-life.ts';
+import { lifePath, type Sign } from '../../../src/gate/heartbeat-file.ts';
 import { bootUnit } from '../../../src/gate/units.ts';
 import type { Machine, Run, RunOptions } from './support/machine.ts';
 import {
   daemons,
   fallBack,
-  giveSign,
+  writeHeartbeat,
   inactive,
   musterExits,
   musterLives,
@@ -22,7 +22,7 @@ describe('a muster that cannot run', () => {
     ['has failed', () => undefined],
     ['waits for its restart without a sign', node => musterExits(node, 'activating')],
     ['has a job that only waits for the gate', node => node.set(bootUnit, { ...inactive, ...queued })],
-    ['has only the last sign of an earlier attempt', node => giveSign(node, 'ended')],
+    ['has only the last sign of an earlier attempt', node => writeHeartbeat(node, 'ended')],
   ])('gets 15s from the first poll that finds it so, if it %s', (_, prepare) => {
     const node = waitingNode();
     prepare(node);
@@ -48,7 +48,7 @@ describe('a muster that cannot run', () => {
     const node = parkedNode();
     node.at(15, () => {
       musterRuns(node);
-      giveSign(node, 'alive');
+      writeHeartbeat(node, 'alive');
     });
     node.at(20, () => musterExits(node, 'failed'));
     expect(node.run('watch', { slowness: 5, seconds: 60 })).toMatchObject({ status: 1, at: 35 });
@@ -96,7 +96,7 @@ describe('crashes', () => {
     const node = parkedNode();
     musterRuns(node);
     lastSigns.forEach((sign, index) => {
-      node.at(2 * index + 1, () => giveSign(node, sign, 1, index + 1));
+      node.at(2 * index + 1, () => writeHeartbeat(node, sign, 1, index + 1));
       node.at(2 * index + 2, () => musterRuns(node, index + 2));
     });
     return node.run('watch', { seconds: 2 * lastSigns.length + 1 });

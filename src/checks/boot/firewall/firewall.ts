@@ -1,5 +1,5 @@
 /** Finds a ring port that only the running firewall opens. */
-import { collect } from '../../node-facts.ts';
+import { collect } from '../../../lib/flat-map-async.ts';
 import { cannotKnow, combine, failed, notApplicable, passed, type Outcome } from '../../outcome.ts';
 import { alarm, waitsForPeers } from '../../result.ts';
 import type { BootNode } from '../boot-node.ts';

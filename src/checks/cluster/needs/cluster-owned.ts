@@ -6,7 +6,8 @@ import { clusterSoftware } from '../../../cluster/units.ts';
 import { isOfMuster } from '../../../gate/units.ts';
 import { isUnitName, pathOfUnit } from '../../../systemd/unit-name.ts';
 import { clusterProvides, isBelow, readDrbd, type Provided } from '../../cluster-provides.ts';
-import { collect, type NodeFacts } from '../../node-facts.ts';
+import { collect } from '../../../lib/flat-map-async.ts';
+import type { NodeFacts } from '../../node-facts.ts';
 import { readMount } from './mounts.ts';
 import { isRunByPacemaker, servedByCluster, type ClusterHosts } from './own-servers.ts';
 

@@ -5,7 +5,8 @@ import { isUnitName, simplifyPath } from '../../../systemd/unit-name.ts';
 import { valuesOf } from '../../../systemd/unit-text.ts';
 import { readUnit, startCommandsOf } from '../../boot/needed-units.ts';
 import type { Provided } from '../../cluster-provides.ts';
-import { collect, type NodeFacts } from '../../node-facts.ts';
+import { collect } from '../../../lib/flat-map-async.ts';
+import type { NodeFacts } from '../../node-facts.ts';
 import { readHostname } from './cluster-owned.ts';
 import { mountUnitsUnder } from './mounts.ts';
 

@@ -3,7 +3,7 @@ import { askLiveCib } from '../../../cluster/live-cib.ts';
 import { sceneOf, type Scene } from './scene.ts';
 
 export interface LocalScene {
-  readonly scene: Scene;
+  readonly snapshot: Scene;
   /** The name of this node in the cluster. */
   readonly name: string;
 }
@@ -16,5 +16,5 @@ export async function askScene(tools: Tools, signal: AbortSignal): Promise<Local
     askNodeName(tools, signal, 5000),
   ]);
   if ('reason' in view || cib === undefined || name === undefined) return undefined;
-  return { scene: sceneOf(view, cib), name };
+  return { snapshot: sceneOf(view, cib), name };
 }

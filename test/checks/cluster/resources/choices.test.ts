@@ -25,7 +25,7 @@ test.each<[string, Partial<Cluster>]>([
   ],
 ])('says "%s"', (expected, more) => {
   const cluster = { resources: service('app'), shown: runs('app', 'n2'), ...more };
-  const scene = sceneOf(viewOf(cluster), readLiveCib(cibOf(cluster))!);
-  const choices = [...shownChoices(scene.view, scene.resources, 'n1'), ...configuredChoices(scene)];
+  const snapshot = sceneOf(viewOf(cluster), readLiveCib(cibOf(cluster))!);
+  const choices = [...shownChoices(snapshot.view, snapshot.resources, 'n1'), ...configuredChoices(snapshot)];
   expect(choices.map(({ code, message }) => `${code}: ${message}`).join()).toBe(expected);
 });

@@ -11,9 +11,9 @@ const app = { resources: service('app') + service('other'), shown: stopped('app'
 function exclusionsIn(more: Partial<Cluster>): (Exclusion['by'] | 'none')[] {
   const cluster = { ...app, ...more };
   const view = viewOf(cluster);
-  const scene = sceneOf(view, readLiveCib(cibOf(cluster))!);
-  const resource = scene.resources.find(({ id }) => id === 'app')!;
-  return scene.hosts.map(host => exclusionOf(resource, host, scene)?.by ?? 'none');
+  const snapshot = sceneOf(view, readLiveCib(cibOf(cluster))!);
+  const resource = snapshot.resources.find(({ id }) => id === 'app')!;
+  return snapshot.hosts.map(host => exclusionOf(resource, host, snapshot)?.by ?? 'none');
 }
 
 function prefers(node: string, score: number): string {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { noCause } from '../../../../src/cluster/evidence.ts';
+import { noCause } from '../../../../src/cluster/remedies.ts';
 import { reportSchema } from '../../../../src/report/report.ts';
 import { renderText } from '../../../../src/report/text/report.ts';
 import { narrated } from '../../support/narrated.ts';

@@ -32,7 +32,7 @@ export async function unpack(node: LabNode): Promise<void> {
 
 /** The rest of `muster install`, for the file that the node has now. It counts from the next boot on. */
 export async function installAtBoot(node: LabNode): Promise<void> {
-  const context = { files: filesOf(node), commands: systemctlOf(node), say: () => undefined, dryRun: false };
+  const context = { files: filesOf(node), commands: systemctlOf(node), printProgress: () => undefined, dryRun: false };
   const config = await configOf(node, context.files);
   const dropIns = await dropInsOf(look(config, { files: context.files, systemd: ordinaryUnits }));
   const options = { record: emptyRecord, dropIns, unitFiles: unitFilesOffline(context) };

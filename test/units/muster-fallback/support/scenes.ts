@@ -1,5 +1,5 @@
 /** The situations in which the fallback finds a node, and the things that muster does there. */
-import { lifePath, signLine, type Sign } from '../../../../src/gate/signs-of-life.ts';
+import { lifePath, signLine, type Sign } from '../../../../src/gate/heartbeat-file.ts';
 import { bootTarget, bootUnit, gateUnit, waitingTarget } from '../../../../src/gate/units.ts';
 import { corosync, pacemaker } from '../../../../src/cluster/units.ts';
 import { Machine, type Properties, type Run } from './machine.ts';
@@ -85,19 +85,19 @@ export function musterExits(node: Machine, ActiveState: string): void {
   node.set(bootUnit, { ActiveState, MainPID: 0, InvocationID: 'attempt-1' });
 }
 
-export function giveSign(node: Machine, sign: Sign, number = 1, attempt = 1): void {
+export function writeHeartbeat(node: Machine, sign: Sign, number = 1, attempt = 1): void {
   node.write(lifePath, signLine(sign, number, `attempt-${attempt}`));
 }
 
 /** Lets muster run, and give its signs up to this second. */
 export function musterLives(node: Machine, until: number, sign: Sign = 'alive'): void {
   musterRuns(node);
-  for (let second = 3; second <= until; second += 5) node.at(second, () => giveSign(node, sign, second));
+  for (let second = 3; second <= until; second += 5) node.at(second, () => writeHeartbeat(node, sign, second));
 }
 
 export function musterEnds(node: Machine): void {
   musterExits(node, 'active');
-  giveSign(node, 'ended');
+  writeHeartbeat(node, 'ended');
 }
 
 /** Runs the watcher with few looks, for a test of what it does at a time limit. */

@@ -63,8 +63,8 @@ export function viewOf(cluster: Cluster): CrmView {
 }
 
 export function obstaclesIn(cluster: Cluster): Obstacle[] {
-  const scene = sceneOf(viewOf(cluster), readLiveCib(cibOf(cluster))!);
-  return obstaclesOf(scene, { isIdle: !cluster.isBusy, now, node: 'n1', missingUnits: new Map() });
+  const snapshot = sceneOf(viewOf(cluster), readLiveCib(cibOf(cluster))!);
+  return obstaclesOf(snapshot, { isIdle: !cluster.isBusy, now, node: 'n1', missingUnits: new Map() });
 }
 
 /** `code resources: message`, one for each obstacle. */

@@ -1,1 +1,0 @@
-export type { Call as Operator } from '../cli/call.ts';
